@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { Keyspace } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { EntryCommands } from './entry-commands.ts';
+import { epochFrame, selectFrame, stampFrame } from '../entry/prefix-frames.ts';
 import { Executor } from '../executor.ts';
 import { chunkOf } from '../frames/all-frames.ts';
 
@@ -16,6 +17,24 @@ describe('EntryCommands', () => {
     for (let args = read.next(0); args !== null; args = read.next(3)) given.push(args);
     expect(given).toEqual(commands);
     expect(read.next(0)).toBeNull();
+  });
+
+  it('prefetches only the keys of commands, each in its database', () => {
+    const frames = [
+      [stampFrame, '0 0 default'],
+      ['SET', 'a', '1'],
+      [selectFrame, '3'],
+      [epochFrame, '7'],
+      ['INCR', 'b'],
+    ].map((args) => encodeCommand(args));
+    const executor = new Executor(new Keyspace());
+    const expected: unknown[] = [];
+    executor.expect = (db, args) => expected.push([db, args[1]]);
+    new EntryCommands(Buffer.concat(frames), executor).next(0);
+    expect(expected).toEqual([
+      [0, 'a'],
+      [3, 'b'],
+    ]);
   });
 
   it('returns the raw bytes after a part, then the commands after them', () => {

@@ -1,5 +1,6 @@
 import { expectedKeysMax } from '@kiwi/keyspace';
 import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
+import { isPrefixFrame, selectFrame } from '../entry/prefix-frames.ts';
 import type { Executor } from '../executor.ts';
 import { chunkFrame } from '../frames/upload-frames.ts';
 
@@ -49,7 +50,9 @@ export class EntryCommands {
         this.#readPart(chunkFrame.read(args).bytes);
         break;
       }
-      this.#executor.expect(db, args);
+      // An expected key that no command uses would make the keyspace hash all later ones twice.
+      if (!isPrefixFrame(args[0])) this.#executor.expect(db, args);
+      else if (args[0] === selectFrame) db = Number(args[1]);
     }
     this.#executor.warm();
     this.#group = group;

@@ -31,6 +31,11 @@ export class MemoryGuard {
   readonly members: MemberReports;
   /** The reply to commands that may add data, while memory or a disk is full. Otherwise null. */
   refusal: string | null = null;
+  // Each command reads these two, so they have no getters.
+  /** Whether writes are refused for lack of memory. */
+  isFull = false;
+  /** Whether connections should be read more slowly. */
+  isOverloaded = false;
   /** The member whose disk can take no more data, or null. */
   fullDisk: string | null = null;
   /** The limit of this node that is exceeded, or null. */
@@ -75,20 +80,10 @@ export class MemoryGuard {
     this.#ownFullDisk = node;
   }
 
-  /** Whether writes are refused for lack of memory. */
-  get isFull(): boolean {
-    return this.#pressure === 'full';
-  }
-
   /** Says who is out of what while {@link isFull}, and is null otherwise. */
   get shortage(): string | null {
     if (!this.isFull) return null;
     return this.#shortage || this.#describe(this.exceededLimit ?? 'maxmemory');
-  }
-
-  /** Whether connections should be read more slowly. */
-  get isOverloaded(): boolean {
-    return this.#pressure === 'backpressure';
   }
 
   /** Whether a voter can hold no more data. Unlike `maxmemory`, that stops a script halfway. */
@@ -186,6 +181,8 @@ export class MemoryGuard {
 
   #adopt(pressure: Pressure = 'none', fullDisk: string | null = null, cause = ''): void {
     this.#pressure = pressure;
+    this.isFull = pressure === 'full';
+    this.isOverloaded = pressure === 'backpressure';
     this.#shortage = cause;
     this.fullDisk = fullDisk;
     if (fullDisk !== null) this.refusal = outOfDisk(fullDisk);

@@ -21,8 +21,12 @@ export const accessRevoked =
  *   password count, because an established connection outlasts that, as in Redis.
  */
 export function stampOf(name: string, version: number, isProvisional: boolean): string {
-  return `${version} ${Number(isProvisional)} ${name}`;
+  const stamp = `${version} ${Number(isProvisional)} ${name}`;
+  return stamp === lastStamp ? lastStamp : (lastStamp = stamp);
 }
+
+/** Each command compares stamps, and V8 compares the characters unless both are the same string. */
+let lastStamp = noStamp;
 
 /** The versions at which a user last lost a right, a way to log in, and its existence, or 0. */
 export interface Revocation {

@@ -67,7 +67,8 @@ export class Admission {
     if (route === here) refusal ??= this.refusalOfNode(command, args);
     refusal ??= pipeline.refusalOf(command);
     const { catchUp, configured } = context.access;
-    if (refusal === null && (!catchUp.isDone || configured.arePending)) {
+    const awaitsUsers = !catchUp.isDone || (command.session !== null && configured.arePending);
+    if (refusal === null && awaitsUsers) {
       const outcome = (this.presentUsers ??= new PresentUsers(session)).check(command);
       if (outcome === later) return later;
       refusal = outcome;

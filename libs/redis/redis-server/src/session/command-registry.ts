@@ -25,6 +25,8 @@ export class RegisteredCommand extends CountedCommand {
   /** Whether it is ONCE, which stands before other commands. */
   readonly isOnce: boolean;
   readonly isEval: boolean;
+  /** Whether running it twice can differ from running it once; see `Pipeline`. */
+  readonly mayWrite: boolean;
   readonly isExec: boolean;
   /** Whether it is a subcommand of HIMPORT. */
   readonly usesFieldsets: boolean;
@@ -67,6 +69,7 @@ export class RegisteredCommand extends CountedCommand {
     this.whileBusy = info.flags.includes('allow_busy');
     this.blocking = info.flags.includes('blocking');
     this.publishes = info.name === 'publish' || info.name === 'spublish';
+    this.mayWrite = this.data === null ? this.publishes : this.write;
     this.isOnce = info.name === 'once';
     this.isEval = info.name === 'eval';
     this.isExec = info.name === 'exec';

@@ -1,4 +1,5 @@
 import { CommandError, refusalOnArrival } from '@kiwi/commands';
+import type { DataCommand } from '@kiwi/commands';
 import { StorageError } from '@kiwi/kernel';
 import { isUnreadable, unreadableLine } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
@@ -25,12 +26,14 @@ export function refusalOfMemory(
   args: readonly string[],
 ): string | null {
   if (command.data === null) return refusalOfGrowth(session, command, args);
-  const { memory } = session.context.coordinator;
+  const { coordinator, keyspace } = session.context;
+  const { memory } = coordinator;
   if (memory.refusal !== null && (command.denyOom || session.transactions.isOpen)) {
     return memory.refusal;
   }
-  const refusal =
-    refusalOfDemand(session, command, args) ?? refusalOfValues(session, command, args);
+  let refusal = command.demandOf === undefined ? null : refusalOfDemand(session, command, args);
+  if (keyspace.disk !== null || keyspace.hasSizeLimits)
+    refusal ??= refusalOfValues(session, command.data, args);
   if (refusal !== null) return refusal;
   const mayGrow = command.logFeature !== undefined || command.blocking;
   return mayGrow ? refusalOfGrowth(session, command, args) : null;
@@ -70,11 +73,10 @@ function refusalOfDemand(
 /** An error line if the values of a call exceed the limits for data on disk, else null. */
 function refusalOfValues(
   session: Sender,
-  { data }: CommandTraits,
+  data: DataCommand,
   args: readonly string[],
 ): string | null {
   const { keyspace } = session.context;
-  if (data === null || (keyspace.disk === null && !keyspace.hasSizeLimits)) return null;
   // The first attempt may have been executed, and an error would deny that.
   if (session.isRetry) return null;
   const db = keyspace.databases[session.db] as Database;

@@ -92,7 +92,7 @@ export class Pipeline {
     const { traffic, transactions } = this.session;
     const { queued } = transactions;
     if (this.commands === 1) this.first = command;
-    if (queued === null ? mayWrite(command) : command.isExec && !queued.failed) {
+    if (queued === null ? command.mayWrite : command.isExec && !queued.failed) {
       this.writes++;
       this.lastWriteMs = traffic.lastInputMs;
     } else if (command.session?.usesData === true) {
@@ -140,12 +140,8 @@ export class Pipeline {
 
   private get mayBeRepeated(): boolean {
     const { input, traffic } = this.session;
-    const laterWrites = this.writes - Number(this.first !== null && mayWrite(this.first));
+    const laterWrites = this.writes - Number(this.first?.mayWrite === true);
     if (laterWrites > 0 && this.refusals < this.commands) return false;
     return !input.hasUnrun || (this.refusedBytes >= traffic.bytesIn && !input.isPaused);
   }
-}
-
-function mayWrite(command: RegisteredCommand): boolean {
-  return command.data === null ? command.publishes : command.write;
 }

@@ -36,9 +36,9 @@ const noFrame = Buffer.alloc(0);
 export class SessionTransactions {
   /** Whether EXEC is running a session command. */
   isRunning = false;
+  /** Commands queued since MULTI. Null outside a transaction. Only this class changes it. */
+  queued: TransactionQueue | null = null;
   private readonly session: Session;
-  /** Commands queued since MULTI. Null outside a transaction. */
-  private openQueue: TransactionQueue | null = null;
   /** The number under which the replica knows the watched keys. Null when there are none. */
   private watcher: number | null = null;
   /** Each watched key once, behind the number of its database. */
@@ -52,42 +52,37 @@ export class SessionTransactions {
 
   /** Whether a transaction is open, so that commands are queued. */
   get isOpen(): boolean {
-    return this.openQueue !== null;
-  }
-
-  /** It is null outside a transaction. */
-  get queued(): TransactionQueue | null {
-    return this.openQueue;
+    return this.queued !== null;
   }
 
   /** The token of the open transaction. */
   get once(): Once | null {
-    return this.openQueue === null ? null : this.openQueue.once;
+    return this.queued === null ? null : this.queued.once;
   }
 
   /** The database of the next command. A queued SELECT counts. */
   get db(): number {
-    return this.openQueue?.databaseAfter(this.session.db) ?? this.session.db;
+    return this.queued?.databaseAfter(this.session.db) ?? this.session.db;
   }
 
   /** The number of queued commands, or -1 outside a transaction. */
   get length(): number {
-    return this.openQueue?.length ?? -1;
+    return this.queued?.length ?? -1;
   }
 
   /** Size of the queued commands in bytes. */
   get bytes(): number {
-    return this.openQueue?.bytes ?? 0;
+    return this.queued?.bytes ?? 0;
   }
 
   /** The memory of the queued commands and the watched keys. */
   get memoryBytes(): number {
-    return (this.openQueue?.memoryBytes ?? 0) + this.watchedBytes;
+    return (this.queued?.memoryBytes ?? 0) + this.watchedBytes;
   }
 
   /** Whether EXEC would write or publish. */
   get changesSomething(): boolean {
-    const queued = this.openQueue?.commands ?? [];
+    const queued = this.queued?.commands ?? [];
     return queued.some(({ command, args }) => changesSomething(this.session, command, args));
   }
 
@@ -105,23 +100,23 @@ export class SessionTransactions {
   /** Runs MULTI. */
   begin(): void {
     const session = this.session;
-    if (this.openQueue !== null) return session.refuse('ERR MULTI calls can not be nested');
+    if (this.queued !== null) return session.refuse('ERR MULTI calls can not be nested');
     // Queued commands have been received but not run, so they count towards the query buffer.
-    this.openQueue = new TransactionQueue(session.context.settings.queryBufferBytesMax);
-    this.openQueue.failed = this.isWatchRefused;
+    this.queued = new TransactionQueue(session.context.settings.queryBufferBytesMax);
+    this.queued.failed = this.isWatchRefused;
     session.answer(() => session.reply.ok());
   }
 
   /** Queues ONCE as the first command. */
   cover(once: Once, command: RegisteredCommand, args: readonly string[]): void {
     this.queue(command, args, false);
-    (this.openQueue as TransactionQueue).once = once;
+    (this.queued as TransactionQueue).once = once;
   }
 
   /** Runs DISCARD. */
   discard(): void {
     const session = this.session;
-    if (this.openQueue === null) return session.refuse('ERR DISCARD without MULTI');
+    if (this.queued === null) return session.refuse('ERR DISCARD without MULTI');
     this.reset();
     this.confirm();
   }
@@ -129,7 +124,7 @@ export class SessionTransactions {
   /** Runs EXEC. */
   execute(): void {
     const session = this.session;
-    const queue = this.openQueue;
+    const queue = this.queued;
     if (queue === null) return session.refuse('ERR EXEC without MULTI');
     const refusal = this.refusalOf(queue);
     if (refusal !== null) {
@@ -239,9 +234,9 @@ export class SessionTransactions {
 
   /** Rejects a command when it arrives. If it belongs to a transaction, all of that fails. */
   reject(line: string): void {
-    if (this.openQueue !== null) {
-      this.openQueue.failed = true;
-      this.openQueue.rejection ??= line;
+    if (this.queued !== null) {
+      this.queued.failed = true;
+      this.queued.rejection ??= line;
     }
     this.session.refuse(line);
   }
@@ -252,7 +247,7 @@ export class SessionTransactions {
    */
   queue(command: RegisteredCommand, args: readonly string[], isForThisNode: boolean): void {
     const session = this.session;
-    const queue = this.openQueue as TransactionQueue;
+    const queue = this.queued as TransactionQueue;
     const frame = command.data === null ? noFrame : ownFrame(args, session.parser);
     const queued = { command, args, frame };
     const { accounts, held } = session.context.memory;
@@ -335,8 +330,8 @@ export class SessionTransactions {
   }
 
   private dropQueue(): void {
-    this.session.context.memory.held.transactions -= this.openQueue?.memoryBytes ?? 0;
-    this.openQueue = null;
+    this.session.context.memory.held.transactions -= this.queued?.memoryBytes ?? 0;
+    this.queued = null;
   }
 }
 

@@ -107,8 +107,6 @@ export const determinism: OxlintOverride[] = [
       'libs/data/scripting/src/node/**',
       // It loads a library on first use.
       'libs/data/search/src/text/snowball.ts',
-      // It takes the CRC from node:zlib.
-      'libs/data/runs/src/format/checksum.ts',
     ],
     rules: {
       'no-restricted-properties': ['error', ...clockAndRandomness],
@@ -116,8 +114,12 @@ export const determinism: OxlintOverride[] = [
       'no-restricted-imports': [
         'error',
         {
+          paths: [{ name: 'node:zlib', allowImportNames: ['crc32'] }],
           patterns: [
-            { group: ['node:*', 'node:*/**', '!node:buffer'], message: 'This layer does no I/O.' },
+            {
+              group: ['node:*', 'node:*/**', '!node:buffer', '!node:zlib'],
+              message: 'This layer does no I/O.',
+            },
           ],
         },
       ],

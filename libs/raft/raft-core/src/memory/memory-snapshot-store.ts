@@ -1,7 +1,7 @@
+import { crc32 } from 'node:zlib';
 import { copyOf } from '../bytes.ts';
 import type { LogIndex, SnapshotMeta } from '../core/types.ts';
 import { RaftError } from '../errors.ts';
-import { crc32 } from '../crc32.ts';
 import type { SnapshotReader, SnapshotReceiver, SnapshotStore } from '../ports/snapshot-store.ts';
 import type { AsyncSnapshottingStateMachine } from '../ports/state-machine.ts';
 import { readsLiveState, snapshotPieces } from '../ports/snapshot-pieces.ts';

@@ -1,7 +1,7 @@
+import { crc32 } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import type { SnapshotMeta } from '../core/types.ts';
 import { MemorySnapshotStore } from '../memory/memory-snapshot-store.ts';
-import { crc32 } from '../crc32.ts';
 import type { SnapshotReader, SnapshotReceiver } from '../ports/snapshot-store.ts';
 import type { SnapshottingStateMachine } from '../ports/state-machine.ts';
 import type { SnapshotStoreSubject } from './snapshot-store-case.ts';

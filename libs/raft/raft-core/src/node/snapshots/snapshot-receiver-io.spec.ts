@@ -1,8 +1,8 @@
+import { crc32 } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
 import { bytes } from '../../core/testing/test-core.ts';
 import type { SnapshotMeta } from '../../core/types.ts';
 import type { SnapshotStore } from '../../ports/snapshot-store.ts';
-import { crc32 } from '../../crc32.ts';
 import { SnapshotReceiverIo } from './snapshot-receiver-io.ts';
 
 const snapshot: SnapshotMeta = { index: 7, term: 2, membership: { index: 0, data: bytes('m') } };

@@ -1,8 +1,8 @@
+import { crc32 } from 'node:zlib';
 import type { RaftEffect } from '../../core/events.ts';
 import type { LogIndex } from '../../core/types.ts';
 import { RaftError } from '../../errors.ts';
 import type { SnapshotReceiver, SnapshotStore } from '../../ports/snapshot-store.ts';
-import { crc32 } from '../../crc32.ts';
 
 type StoreEffect = Extract<RaftEffect, { type: 'storeSnapshot' }>;
 

@@ -1,8 +1,8 @@
+import { crc32 } from 'node:zlib';
 import type { RaftEffect, RaftEvent } from '../../core/events.ts';
 import type { NodeId } from '../../core/types.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { SnapshotReader } from '../../ports/snapshot-store.ts';
-import { crc32 } from '../../crc32.ts';
 import type { CompleteSnapshotOptions } from './snapshot-options.ts';
 
 type LoadEffect = Extract<RaftEffect, { type: 'loadSnapshot' }>;

@@ -37,7 +37,7 @@ export type { ExecutionObserver } from './execution-observer.ts';
 export type { RewindableReply } from './rewindable-reply.ts';
 export { KiwiStateMachine } from './kiwi-state-machine.ts';
 export type { LocalBatches } from './state-machine-options.ts';
-export { areLoggedParameters, LoggedParameters, parameterBytesMax } from './logged-parameters.ts';
+export { LoggedParameters, parameterBytesMax } from './logged-parameters.ts';
 export type { ParameterChange } from './logged-parameters.ts';
 export {
   loadedDefault,
@@ -62,9 +62,8 @@ export type {
   UsersView,
   KeyspaceView,
 } from './state-view.ts';
-export { areStoredGroups } from './shards/founded-groups.ts';
 export { uploadBytesMax } from './sessions/uploads.ts';
-export { isStoredResharding } from './resharding/plan.ts';
+export { planPhases } from './resharding/plan.ts';
 export type { Plan, PlanPhase, StoredResharding } from './resharding/plan.ts';
 export type { StoredUpload } from './sessions/uploads.ts';
 export { killErrorOf } from './scripts/script-control.ts';

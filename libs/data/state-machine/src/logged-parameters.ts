@@ -9,12 +9,6 @@ export interface ParameterChange {
 export const parameterBytesMax = 1024;
 const parametersMax = 1024;
 
-export function areLoggedParameters(value: unknown): value is readonly ParameterChange[] {
-  const isParameter = (one: Partial<ParameterChange> | null) =>
-    typeof one?.name === 'string' && (one.value === null || typeof one.value === 'string');
-  return Array.isArray(value) && value.every(isParameter);
-}
-
 /**
  * The cluster-wide parameters that CONFIG SET has changed. Apply only stores their texts, so a
  * later release can declare another one without a log feature.

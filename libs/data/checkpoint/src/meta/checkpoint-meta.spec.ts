@@ -145,6 +145,19 @@ describe('the metadata of a checkpoint', () => {
     );
   });
 
+  it('keeps founded groups and a plan, also with fields that it does not check', async () => {
+    const [meta] = await fc.sample(anyMeta, { numRuns: 1, seed: 7 });
+    const order = { from: 2, to: 4, allowsPause: false, slots: 9, heavy: [{ first: 7, last: 9 }] };
+    const progress = { id: 1, startedMs: 5, phaseMs: 6, movingMs: 0, keys: 4, bytes: 60 };
+    const plan = { ...order, ...progress, phase: 'moving', copiesDefinitions: true } as const;
+    const parts = {
+      groups: { generation: 4, original: 1, later: [{ generation: 4, founders: [3] }] },
+      resharding: { serial: 1, takesSlots: true, plan },
+    };
+    const record = recordOf({ ...(meta as CheckpointMeta), ...parts });
+    expect(decodeCheckpointMeta(record)).toMatchObject(parts);
+  });
+
   it('is refused in another format, with an error that names its release', () => {
     const later = Buffer.from('{"format":8,"release":"9.1.0"}');
     expect(() => decodeCheckpointMeta(later)).toThrow(
@@ -168,6 +181,22 @@ describe('the metadata of a checkpoint', () => {
     const later = { ...meta, release: '9.1.0', features: ['later'] } as unknown as CheckpointMeta;
     expect(() => decodeCheckpointMeta(recordOf(later))).toThrow(
       "The checkpoint needs the log feature 'later', which this release lacks. Kiwi 9.1.0 wrote it",
+    );
+  });
+
+  it.each([
+    [{ watches: [[1, 1, 1, false, [[0, 'secret', 'no']]]] }, 'watches.0'],
+    [{ uploads: [[1, 1, 1, 5, 6]] }, 'uploads.0'],
+    [{ revocations: { version: 1, floor: -1, users: [] } }, 'revocations.floor'],
+    [{ groups: { generation: 1, original: 1, later: [null] } }, 'groups.later.0'],
+    [{ resharding: { serial: 1, takesSlots: true, plan: { to: 4 } } }, 'resharding.plan.id'],
+    [{ pinnedDatabases: [0, 2 ** 40] }, 'pinnedDatabases.1'],
+  ])('is refused with %j, and the error names the field', async (damage, path) => {
+    const [meta] = await fc.sample(anyMeta, { numRuns: 1, seed: 7 });
+    const fields = JSON.parse(Buffer.from(recordOf(meta as CheckpointMeta)).toString()) as object;
+    const record = Buffer.from(JSON.stringify({ ...fields, ...damage }));
+    expect(() => decodeCheckpointMeta(record)).toThrow(
+      `The description of the checkpoint has no valid field ${path}.`,
     );
   });
 

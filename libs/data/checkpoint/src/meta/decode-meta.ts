@@ -1,37 +1,12 @@
+import * as v from 'valibot';
+import { User } from '@kiwi/access-control';
+import type { StoredUser } from '@kiwi/access-control';
 import { StorageError } from '@kiwi/kernel';
 import { isLogFeature } from '@kiwi/state-machine';
-import type { LogFeature, StoredState } from '@kiwi/state-machine';
+import type { LogFeature, StoredWaiter } from '@kiwi/state-machine';
 import { largeLists } from '../list-pages.ts';
-import type { LargeList, Lists } from '../list-pages.ts';
+import type { Lists } from '../list-pages.ts';
 import type { CheckpointMeta, MetaRecord } from './checkpoint-meta.ts';
-import {
-  decodeCapacity,
-  decodeOrigin,
-  decodeReceipts,
-  decodeSubscribers,
-  decodeTaken,
-  decodeUpload,
-  decodeWaiter,
-  decodeWatch,
-} from './decode-clients.ts';
-import {
-  decodeCatalog,
-  decodeFeeds,
-  decodeParameters,
-  decodeScript,
-  decodeRevocations,
-  decodeSerials,
-  decodeUser,
-} from './decode-definitions.ts';
-import { decodeEffects, decodeFollowing } from './decode-replication.ts';
-import {
-  decodeGroups,
-  decodePinChange,
-  decodePinned,
-  decodeResharding,
-  decodeSlots,
-} from './decode-shards.ts';
-import { areIndexes, areTexts, corrupt, isIndex, isObject } from './json-checks.ts';
 import {
   formatVersion,
   formatVersions,
@@ -41,99 +16,108 @@ import {
   withList,
 } from './meta-format.ts';
 import type { Fields } from './meta-format.ts';
+import { metaSchema } from './meta-schema.ts';
+
+type Stored = v.InferOutput<typeof metaSchema>;
+
+/** These fields are the same in all formats. */
+const headSchema = v.object({
+  format: v.number(),
+  release: v.fallback(v.string(), '(unknown)'),
+});
+const featuresSchema = v.object({ features: v.array(v.string()) });
+const pagedSchema = v.object({ paged: v.array(v.picklist(largeLists)) });
 
 /** @throws StorageError `KIWI_STORAGE_FORMAT` or `KIWI_CHECKPOINT_CORRUPT` */
 export function decodeCheckpointMeta(bytes: Uint8Array): MetaRecord {
-  let value: unknown;
+  let fields: Fields;
   try {
-    value = JSON.parse(Buffer.from(bytes).toString());
+    fields = JSON.parse(Buffer.from(bytes).toString()) as Fields;
   } catch (cause) {
     throw corrupt('is not JSON', cause);
   }
-  const fields = isObject(value) ? value : {};
-  const meta = decodeFields(fields);
-  const paged = fields['format'] === formatVersionWithPages ? decodePaged(fields['paged']) : [];
-  const withLists = (lists: Lists): CheckpointMeta =>
-    lists.size === 0
-      ? meta
-      : decodeFields([...lists].reduce((all, list) => withList(all, ...list), fields));
-  return { ...meta, paged, firstUsers: meta.users, withLists };
-}
-
-function decodePaged(value: unknown): readonly LargeList[] {
-  const isList = (one: unknown): one is LargeList => largeLists.some((list) => list === one);
-  if (Array.isArray(value) && value.every(isList)) return value;
-  throw corrupt('does not say which lists are in pages');
-}
-
-function decodeFields(value: Fields): CheckpointMeta {
-  const { format, release, index, term, membership, origins, watches, waiters } = value;
-  if (typeof format !== 'number') throw corrupt('has no format');
-  const { scripts = [], users = [], clusterId = '', following = null, skipped = [] } = value;
+  const { format, release } = parsed(headSchema, fields);
   if (!formatVersions.includes(format)) {
     throw new StorageError(
       'KIWI_STORAGE_FORMAT',
-      `The checkpoint has format ${format}, this release reads formats ${formatVersion} to ${formatVersionWithPages}. ${runAnother(typeof release === 'string' ? release : '(unknown)')}`,
+      `The checkpoint has format ${format}, this release reads formats ${formatVersion} to ${formatVersionWithPages}. ${runAnother(release)}`,
     );
   }
-  if (typeof release !== 'string') throw corrupt('names no release');
-  if (!isIndex(index) || !isIndex(term) || !isObject(membership)) throw corrupt('lacks a field');
-  if (
-    !Array.isArray(origins) ||
-    !Array.isArray(watches) ||
-    !Array.isArray(waiters) ||
-    !Array.isArray(scripts) ||
-    !Array.isArray(users)
-  ) {
-    throw corrupt('lacks a list');
-  }
-  const uploads = value['uploads'] ?? [];
-  if (!Array.isArray(uploads)) throw corrupt('lacks a list');
-  if (typeof clusterId !== 'string') throw corrupt('has no valid id of a cluster');
-  if (!areTexts(skipped)) throw corrupt('has no valid skipped commands');
-  const { index: membershipIndex, data } = membership;
-  if (!isIndex(membershipIndex) || typeof data !== 'string') throw corrupt('has no membership');
+  const features = format < formatVersionWithFeatures ? [] : featuresOf(fields, release);
+  const decoded = (all: Fields) => metaOf(parsed(metaSchema, all), features);
+  const meta = decoded(fields);
+  const paged = format === formatVersionWithPages ? parsed(pagedSchema, fields).paged : [];
+  const withLists = (lists: Lists): CheckpointMeta =>
+    lists.size === 0
+      ? meta
+      : decoded(lists.entries().reduce((all, list) => withList(all, ...list), fields));
+  return { ...meta, paged, firstUsers: meta.users, withLists };
+}
+
+/** The error names the field, but not its value, which may be a user's data. */
+function parsed<Value>(schema: v.GenericSchema<unknown, Value>, fields: Fields): Value {
+  const { issues, output } = v.safeParse(schema, fields, { abortEarly: true });
+  if (issues === undefined) return output;
+  throw corrupt(`has no valid field ${v.getDotPath(issues[0]) ?? 'format'}`);
+}
+
+function metaOf(stored: Stored, features: readonly LogFeature[]): CheckpointMeta {
+  const { index, term, membership, takenSerial: serial, taken: pops, ...rest } = stored;
+  if ((serial === undefined) !== (pops === undefined))
+    throw corrupt('has only one of the fields taken and takenSerial');
   return {
-    release,
+    ...rest,
+    features,
     snapshot: {
       index,
       term,
-      membership: { index: membershipIndex, data: Buffer.from(data, 'base64') },
+      membership: { index: membership.index, data: Buffer.from(membership.data, 'base64') },
     },
-    origins: origins.map(decodeOrigin),
-    watches: watches.map(decodeWatch),
-    waiters: waiters.map(decodeWaiter),
-    subscribers: decodeSubscribers(value['subscribers']),
-    taken: decodeTaken(value['takenSerial'], value['taken']),
-    uploads: uploads.map(decodeUpload),
-    scripts: scripts.map(decodeScript),
-    users: users.map(decodeUser),
-    parameters: decodeParameters(value['parameters']),
-    clusterId,
-    pinnedDatabases: decodePinned(value['pinnedDatabases']),
-    pinChange: decodePinChange(value['pinChange']),
-    slots: decodeSlots(value['slots']),
-    microsecond: decodeMicrosecond(value['microsecond']),
-    lineage: decodeLineage(value['lineage']),
-    skipped,
-    groups: decodeGroups(value['groups']),
-    room: decodeCapacity(value['room']),
-    effects: decodeEffects(value['effects']),
-    following: following === null ? null : decodeFollowing(following),
-    resharding: decodeResharding(value['resharding']),
-    receipts: decodeReceipts(value['receipts']),
-    revocations: decodeRevocations(value['revocations']),
-    libraryChanges: decodeSerials(value, 'libraryChanges', ['version', 'floor']),
-    feedCatalog: decodeSerials(value, 'feedCatalog', ['version']),
-    feeds: decodeFeeds(value['feeds']),
-    catalog: decodeCatalog(value['catalog']),
-    features: format < formatVersionWithFeatures ? [] : decodeFeatures(value['features'], release),
+    origins: rest.origins.map(([node, incarnation, sequence]) => ({ node, incarnation, sequence })),
+    watches: rest.watches.map(([node, incarnation, watcher, broken, keys]) => {
+      return { node, incarnation, watcher, broken, keys };
+    }),
+    waiters: rest.waiters.map(waiterOf),
+    taken: serial === undefined || pops === undefined ? null : { serial, pops },
+    uploads: rest.uploads.map(([node, incarnation, upload, totalBytes, receivedBytes]) => {
+      return { node, incarnation, upload, totalBytes, receivedBytes };
+    }),
+    scripts: rest.scripts.map(([source, kind]) => ({ source, kind })),
+    users: rest.users.map(checkedUser),
+    lineage: rest.lineage.map(([term, id, firstIndex, lastIndex]) => {
+      return { term, id, firstIndex, lastIndex };
+    }),
   };
 }
 
-function decodeFeatures(value: unknown, release: string): LogFeature[] {
-  if (!areTexts(value)) throw corrupt('has no log features');
-  return value.map((name) => {
+function waiterOf(row: Stored['waiters'][number]): StoredWaiter {
+  const [node, incarnation, id, db, keys, args, details = {}] = row;
+  const { name = '', forwarder = 0, reservation, seenMs } = details;
+  return {
+    node,
+    incarnation,
+    id,
+    db,
+    keys,
+    args,
+    ...(name !== '' && { name, forwarder }),
+    ...(reservation !== undefined && { reservation }),
+    ...(seenMs !== undefined && { seenMs }),
+  };
+}
+
+function checkedUser({ name, rules, selectors }: StoredUser): StoredUser {
+  const user = { name, rules, selectors };
+  try {
+    User.restore(user);
+  } catch (cause) {
+    throw corrupt('has a user with a wrong rule', cause);
+  }
+  return user;
+}
+
+function featuresOf(fields: Fields, release: string): LogFeature[] {
+  return parsed(featuresSchema, fields).features.map((name) => {
     if (isLogFeature(name)) return name;
     throw new StorageError(
       'KIWI_STORAGE_FORMAT',
@@ -142,14 +126,8 @@ function decodeFeatures(value: unknown, release: string): LogFeature[] {
   });
 }
 
-function decodeMicrosecond(value: unknown = 0): number {
-  if (isIndex(value) && value <= 1000) return value;
-  throw corrupt("has no valid microsecond of the log's clock");
-}
-
-function decodeLineage(value: unknown = []): StoredState['lineage'] {
-  if (!Array.isArray(value) || !value.every((one) => areIndexes(one, 4)))
-    throw corrupt('has no valid terms of the log');
-  const rows = value as [number, number, number, number][];
-  return rows.map(([term, id, firstIndex, lastIndex]) => ({ term, id, firstIndex, lastIndex }));
+function corrupt(what: string, cause?: unknown): StorageError {
+  return new StorageError('KIWI_CHECKPOINT_CORRUPT', `The description of the checkpoint ${what}.`, {
+    cause,
+  });
 }

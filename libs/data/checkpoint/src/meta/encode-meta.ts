@@ -3,7 +3,6 @@ import type { StoredState } from '@kiwi/state-machine';
 import { largeLists } from '../list-pages.ts';
 import type { LargeList, Lists } from '../list-pages.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
-import { isObject } from './json-checks.ts';
 import { formatFor, formatVersionWithPages, withList } from './meta-format.ts';
 import type { Fields } from './meta-format.ts';
 
@@ -21,7 +20,9 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): { record: Uint8Array
   const whole = prefersPages ? null : boundedJson(fields, recordBytesMax);
   if (whole !== null) return { record: whole, lists };
   for (const list of largeLists) {
-    const items = list.split('.').reduce<unknown>((at, name) => isObject(at) && at[name], fields);
+    const items = list
+      .split('.')
+      .reduce<unknown>((at, name) => (at as Fields | undefined)?.[name], fields);
     if (!Array.isArray(items) || items.length === 0) continue;
     lists.set(list, items);
     const kept = list === 'users' ? meta.users.filter(({ name }) => name === 'default') : [];

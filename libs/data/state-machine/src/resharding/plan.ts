@@ -1,4 +1,3 @@
-import { areSlotRanges } from '@kiwi/sharding';
 import type { SlotRanges } from '@kiwi/sharding';
 
 /**
@@ -55,18 +54,4 @@ export interface StoredResharding {
   readonly takesSlots: boolean;
   /** The running plan, or else the last one. Only shard 0 has one. */
   readonly plan: Plan | null;
-}
-
-/** Checks what a checkpoint holds. */
-export function isStoredResharding(value: unknown): value is StoredResharding {
-  const { serial, takesSlots, plan } = (value ?? {}) as Partial<StoredResharding>;
-  if (!Number.isSafeInteger(serial) || typeof takesSlots !== 'boolean') return false;
-  if (plan === null || plan === undefined) return plan === null;
-  const { id, from, to, slots, keys, bytes, startedMs, phaseMs, movingMs } = plan;
-  return (
-    [id, from, to, slots, keys, bytes, startedMs, phaseMs, movingMs].every(Number.isFinite) &&
-    planPhases.includes(plan.phase) &&
-    typeof plan.allowsPause === 'boolean' &&
-    areSlotRanges(plan.heavy)
-  );
 }

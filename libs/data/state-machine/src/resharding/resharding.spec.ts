@@ -2,7 +2,6 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { loadLua } from '@kiwi/scripting/node';
 import * as frames from '../frames/resharding-frames.ts';
 import { ShardMember } from '../testing/shard-member.ts';
-import { isStoredResharding } from './plan.ts';
 import type { PlanPhase } from './plan.ts';
 
 let shard: ShardMember;
@@ -67,8 +66,6 @@ it('a checkpoint holds the plan with its progress', () => {
   shard.log(progress, progress);
   const stored: unknown = JSON.parse(JSON.stringify(state().stored()));
   expect(stored).toMatchObject({ plan: { to: 4, keys: 4, bytes: 60, heavy } });
-  expect(isStoredResharding(stored)).toBe(true);
-  expect(isStoredResharding({ ...state().stored(), plan: { to: 4 } })).toBe(false);
 });
 
 it('a plan and a followed Redis exclude each other', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { areStoredGroups, FoundedGroups } from './founded-groups.ts';
+import { FoundedGroups } from './founded-groups.ts';
 
 it('founds no group twice, however often the frame is repeated', () => {
   const groups = new FoundedGroups();
@@ -19,7 +19,6 @@ it('gives a new generation to a group whose index was retired, which no late fra
   groups.change(2, 1, []);
   const later = [{ generation: 4, founders: [3] }];
   expect(groups.stored()).toEqual({ generation: 4, original: 1, later });
-  expect(areStoredGroups(groups.stored())).toBe(true);
 });
 
 it('keeps shard 0, and leaves no gap', () => {
@@ -30,10 +29,3 @@ it('keeps shard 0, and leaves no gap', () => {
   groups.change(1, 2, [[1]]);
   expect(groups.stored()).toEqual({ generation: 1, original: 1, later: [] });
 });
-
-it.each([null, {}, { generation: 1, original: 1, later: [null] }])(
-  'refuses to load %j',
-  (value) => {
-    expect(areStoredGroups(value)).toBe(false);
-  },
-);

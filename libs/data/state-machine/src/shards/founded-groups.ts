@@ -1,4 +1,4 @@
-import type { FoundedGroup, Groups } from '@kiwi/sharding';
+import type { Groups } from '@kiwi/sharding';
 
 /**
  * The Raft groups that shard 0 has founded and retired, part of its replicated state. Every change
@@ -30,18 +30,4 @@ export class FoundedGroups {
   replaceWith(groups: Groups | null): void {
     this.#groups = groups;
   }
-}
-
-/** Checks what a checkpoint holds. */
-export function areStoredGroups(value: unknown): value is Groups {
-  const { generation, original, later } = (value ?? {}) as Partial<Groups>;
-  const isGroup = (group: Partial<FoundedGroup> | null) =>
-    isPositive(group?.generation) &&
-    Array.isArray(group.founders) &&
-    group.founders.every(isPositive);
-  return [generation, original].every(isPositive) && Array.isArray(later) && later.every(isGroup);
-}
-
-function isPositive(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) > 0;
 }

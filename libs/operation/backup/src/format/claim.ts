@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import * as v from 'valibot';
 import type { BackupTarget } from '../backup-target.ts';
 import { damagedError, foreignError, keyError } from '../errors.ts';
 import { pageFiles, pagesBackwards } from './listing.ts';
@@ -18,16 +19,17 @@ export interface BackupClaim {
   readonly release: string;
 }
 
+const storedClaim = v.object({ clusterId: v.string(), release: v.string() });
+
 /** Null when there is no backup. @throws StorageError `KIWI_BACKUP_DAMAGED` */
 export async function readClaim(target: BackupTarget): Promise<BackupClaim | null> {
   const bytes = await target.read(claimPath);
   if (bytes === null) return null;
-  const { format, clusterId, release } = parseObject(claimPath, bytes);
-  if (typeof clusterId !== 'string' || typeof release !== 'string') {
-    throw damagedError(claimPath, 'does not say whose backup this is');
-  }
-  checkFormat(claimPath, format, release);
-  return { clusterId, release };
+  const fields = parseObject(claimPath, bytes);
+  const { success, output: claim } = v.safeParse(storedClaim, fields);
+  if (!success) throw damagedError(claimPath, 'does not say whose backup this is');
+  checkFormat(claimPath, fields['format'], claim.release);
+  return claim;
 }
 
 /**

@@ -1,5 +1,5 @@
-import { Gauge, Registry } from 'prom-client';
-import type { Metric } from 'prom-client';
+import { Gauge, Registry } from '@prometheus-io/client';
+import type { Metric } from '@prometheus-io/client';
 import { anonymous, registerSourced } from './sourced-metric.ts';
 import { metricTable } from './table/metric-table.ts';
 import type { MetricsSample } from './table/metric-definition.ts';
@@ -17,7 +17,7 @@ export interface KiwiMetricsOptions {
 }
 
 /**
- * Kiwi's metrics in their own prom-client registry. Nothing is counted here: each scrape takes one
+ * Kiwi's metrics in their own registry. Nothing is counted here: each scrape takes one
  * sample of the source and renders it. The source is not used before the first scrape.
  *
  * @example

@@ -1,7 +1,7 @@
 import { createHistogram } from 'node:perf_hooks';
 import type { Histogram } from 'node:perf_hooks';
-import { collectDefaultMetrics, Registry } from 'prom-client';
-import type { Gauge, Metric } from 'prom-client';
+import { collectDefaultMetrics, Registry } from '@prometheus-io/client';
+import type { Gauge, Metric } from '@prometheus-io/client';
 import { watchSharedTimer } from '@kiwi/kernel';
 
 const neverMs = 2 ** 31 - 1;
@@ -20,7 +20,7 @@ const lagFigures: Readonly<Record<string, (lags: Histogram) => number>> = {
 let shared: Registry | undefined;
 
 /**
- * Registers prom-client's metrics of this process. All nodes of a process share them, because their
+ * Registers the library's metrics of this process. All nodes of a process share them, because their
  * observers cannot be stopped, and would keep each node's registry, and so the node, in memory.
  */
 export function registerProcessMetrics(registry: Registry): void {
@@ -30,16 +30,22 @@ export function registerProcessMetrics(registry: Registry): void {
 }
 
 /**
- * prom-client's monitor of the event loop would wake the process a hundred times a second. So the
- * delays come from the shared timer, when the process wakes up anyway.
+ * The library's monitors of the event loop would wake the process a hundred times a second. So the
+ * delays come from the shared timer, when the process wakes up anyway, and utilization is left out.
  */
 function collectProcessMetrics(): Registry {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: neverMs });
+  collectDefaultMetrics({
+    register: registry,
+    eventLoopMonitoringPrecision: neverMs,
+    eventLoopUtilizationTimeout: neverMs,
+  });
+  for (const type of ['summary', 'histogram'])
+    registry.removeSingleMetric(`nodejs_eventloop_utilization_${type}`);
   const lags = createHistogram();
   watchSharedTimer((lateMs) => lags.record(Math.max(1, Math.round(1000 * lateMs))));
   const gauge = (name: string) => registry.getSingleMetric(`nodejs_eventloop_${name}`) as Gauge;
-  // prom-client sets all these gauges when a scrape collects the first one.
+  // The library sets all these gauges when a scrape collects the first one.
   const first: Gauge & { collect?: () => void } = gauge('lag_seconds');
   const collect = first.collect;
   first.collect = () => {

@@ -1,5 +1,5 @@
 import { Redis } from 'ioredis';
-import Redlock from 'redlock';
+import { RedlockMutex } from 'redis-semaphore';
 
 const [, , name = 'report', rounds = '20'] = process.argv;
 /** It is well above the time of a failover, because Redlock has no fencing token. */
@@ -8,16 +8,17 @@ const key = `count:${name}`;
 const redis = new Redis(process.env.KIWI_URL ?? 'redis://127.0.0.1:7379');
 
 // One client, however many nodes there are. They hold the same keys, so only one could vote yes.
-const redlock = new Redlock([redis], { retryCount: -1, retryDelay: 20, retryJitter: 20 });
+const clients = [redis];
 
 for (let done = 0; done < Number(rounds); done++) {
-  const lock = await redlock.lock(`redlock:${name}`, ttlMs);
+  const lock = new RedlockMutex(clients, name, { lockTimeout: ttlMs, acquireTimeout: Infinity });
+  await lock.acquire();
   try {
     const count = Number((await redis.get(key)) ?? 0) + 1;
     await redis.set(key, count);
     console.log(`counted ${count}`);
   } finally {
-    await lock.unlock();
+    await lock.release();
   }
 }
 redis.disconnect();

@@ -92,6 +92,8 @@ describe('paths', () => {
     ['$.l[?(@.s =~ "(?i)^é.$")].n', '[1]'],
     [String.raw`$.l[?(@.s =~ "\d")].n`, '[2.0]'],
     ['$.l[?(@.s =~ $.p)].n', '[2.0]'],
+    // Later releases of the engine refuse this depth, but old log entries must keep their results.
+    [`$.l[?(@.s =~ "${'('.repeat(300)}7${')'.repeat(300)}")].n`, '[2.0]'],
     ['o.a', '"x"'],
     ['.l[*].n', '1'],
     ['["a"][1]', '1'],

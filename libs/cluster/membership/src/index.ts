@@ -17,7 +17,7 @@ export {
   refusesClients,
 } from './lifecycle/member-state.ts';
 export type { MemberEnd } from './lifecycle/member-state.ts';
-export type { MemberEvent } from './lifecycle/step.ts';
+export type { MemberEvent, ShardFacts } from './lifecycle/step.ts';
 export { Announcements, machineSize } from './peers/announcements.ts';
 export type { Announced } from './peers/announcements.ts';
 export { CheckpointTurns } from './peers/checkpoint-turns.ts';

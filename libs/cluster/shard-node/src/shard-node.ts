@@ -7,16 +7,7 @@ import { ShardSessions } from '@kiwi/redis-shards';
 import type { ShardNetwork, Siblings, SocketSharing } from '@kiwi/redis-shards';
 import { ownRelease } from '@kiwi/rpc';
 import { runsAlready, ShardTransport } from '@kiwi/shard-transport';
-import {
-  foundingCountOf,
-  isGone,
-  isPinnedBySetting,
-  machineOf,
-  standbysOf,
-  switchStep,
-  tableOf,
-  votersOf,
-} from '@kiwi/sharding';
+import { foundingCountOf, isPinnedBySetting, machineOf, tableOf } from '@kiwi/sharding';
 import type {
   ClusterMap,
   Machine,
@@ -45,12 +36,14 @@ import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
 import { MachineStart } from './machine-start.ts';
 import type { MemberComponents } from './member-components.ts';
+import { MemberStanding } from './member-standing.ts';
 import { KnownSlots } from './moving/known-slots.ts';
 import { defaultMoveLimits } from './moving/slot-mover.ts';
 import type { MoveLimits } from './moving/slot-mover.ts';
 import { SlotService } from './moving/slot-service.ts';
 import { PinnedAgreement } from './pinned-agreement.ts';
-import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts';
+import { portReadiness } from './port-readiness.ts';
+import { ShardLeader } from './shard-leader.ts';
 import type { Hangs, ProcessMessage, StartMessage, SupervisorLink } from './process-messages.ts';
 import { MachineMemory } from './capacity/machine-memory.ts';
 import { memoryUser, roomOf, ShardCapacity } from './capacity/shard-capacity.ts';
@@ -69,6 +62,12 @@ interface ShardWorld extends NodeWorld {
   readonly sockets: SocketSharing;
   readonly moveLimits?: MoveLimits;
   readonly busyClientsMin?: number;
+}
+
+interface PresentMember {
+  readonly components: MemberComponents;
+  readonly leader: ShardLeader;
+  readonly standing: MemberStanding;
 }
 
 /**
@@ -107,8 +106,6 @@ export class ShardNode implements ShardNetwork {
   readonly failed: Promise<Error>;
   /** As of the supervisor's last ping. */
   hangs: Hangs = { hanging: [], replacements: 0 };
-  /** The commit index at the last tick while the member has a backlog from loading, or null. */
-  #backlogIndex: number | null = null;
   /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
   askedMachines: readonly Machine[];
   readonly #agreement: PinnedAgreement;
@@ -118,7 +115,7 @@ export class ShardNode implements ShardNetwork {
   readonly #clock: Clock;
   readonly #tellSupervisor: (message: ProcessMessage) => void;
   #firstParameters: readonly string[];
-  #member: { readonly components: MemberComponents; readonly leader: ShardLeader } | null = null;
+  #member: PresentMember | null = null;
 
   constructor(
     start: StartMessage,
@@ -292,12 +289,12 @@ export class ShardNode implements ShardNetwork {
   /** Call it before these components get any connection. */
   use(components: MemberComponents): void {
     const leader = new ShardLeader(this.index, components, this.peers, this.#logger, this.#clock);
-    this.#member = { components, leader };
+    const standing = new MemberStanding(this, components, this.#agreement);
+    this.#member = { components, leader, standing };
     this.member.began();
     components.lifecycle.on('rerouteClients', () => this.routing.servingChanged());
     components.lifecycle.on('stopMachine', () => this.#tellSupervisor({ type: 'shutdown' }));
     components.announcements.hasShards = (peer) => this.peers.processCountOf(Number(peer)) > 0;
-    this.#backlogIndex = null;
     this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
     this.resharding.use(components);
     this.routing.serve(components.redis.context);
@@ -311,23 +308,14 @@ export class ShardNode implements ShardNetwork {
 
   /** Call it ten times a second, once the node has started. */
   tick(): void {
-    const { raft, coordinator, lifecycle } = this.#components;
-    const { stateMachine } = coordinator;
+    const { components, standing } = this.#present;
+    const { stateMachine } = components.coordinator;
     this.#adoption?.tick();
     this.groups.publish();
-    this.#followBacklog();
-    const facts = {
-      hasRole: this.#hasRole,
-      hasApplied: raft.status.appliedIndex >= raft.status.commitIndex && !stateMachine.isPaused,
-      isHeldBack:
-        this.#backlogIndex !== null ||
-        this.member.isOutdated ||
-        !this.#agreement.isInForce(stateMachine),
-    };
-    lifecycle.dispatch({ type: 'shardObserved', facts });
+    components.lifecycle.dispatch({ type: 'shardObserved', facts: standing.observe() });
     const fault = this.#agreement.faultOf(stateMachine);
     if (fault !== null) this.#fail(fault);
-    if (this.#backlogIndex === null) this.start.caughtUp();
+    if (!standing.hasBacklog) this.start.caughtUp();
     this.routing.tick();
     this.#moves.tick();
     this.copies.tick();
@@ -336,37 +324,6 @@ export class ShardNode implements ShardNetwork {
     this.#member?.leader.tick();
     this.#taker.tick();
     this.#components.pinning.changer.tick();
-  }
-
-  get #hasRole(): boolean {
-    const { raft, coordinator } = this.#components;
-    const own = raft.membership.members.find(({ id }) => Number(id) === coordinator.node);
-    if (own === undefined || !this.hasData) return false;
-    const isCounted = own.role === 'voter' && raft.role !== 'learner';
-    return isCounted || this.#servesAsStandby || this.peers.doLearnersServe;
-  }
-
-  /** A new standby waits until its leader finds it caught up, as a new voter does. */
-  get #servesAsStandby(): boolean {
-    const { peers, index, isServing } = this;
-    // One that is about to vote has served until now, and its clients should notice nothing.
-    if (!peers.isAtStandby(this.machine)) return isServing && switchStep(this.map, index) !== null;
-    if (this.isLeaving || this.#components.rebuild.isReplaced(String(this.member.id))) return false;
-    const own = peers.recordOf(index).members.find(({ id }) => id === this.member.id);
-    return isServing || own?.health === 'steady';
-  }
-
-  /**
-   * Entries pile up while a member loads its data. Clients would wait behind them, perhaps beyond
-   * their timeouts, so other members serve until it is at most a tick behind, or has to lead.
-   */
-  #followBacklog(): void {
-    const { raft, persistence } = this.#components;
-    const isBehind =
-      this.#backlogIndex !== null &&
-      raft.role !== 'leader' &&
-      raft.status.appliedIndex < this.#backlogIndex;
-    this.#backlogIndex = isBehind || persistence.loading !== null ? raft.status.commitIndex : null;
   }
 
   get isStarting(): boolean {
@@ -409,38 +366,7 @@ export class ShardNode implements ShardNetwork {
 
   /** Says whether this port can serve. It returns null when that depends on the own member. */
   readiness(): Condition | null {
-    const own = this.map.machines.find(({ id }) => id === this.machine);
-    const leaderless = this.map.shards
-      .slice(0, this.count)
-      .findIndex(({ leader }) => leader === null);
-    const notReady = (reason: string) => ({ ok: false, reason });
-    const { refusal } = this.#agreement;
-    if (refusal !== null && !this.users.areKnown) return notReady(refusal);
-    if (own === undefined) return notReady('this machine has not been added to a cluster');
-    if (isGone(this.map, own)) return notReady('this machine was removed from its cluster');
-    const groups = this.map.shards.length;
-    if (this.processCount < groups)
-      return notReady(`its cluster has ${groups} shards, so cluster.shards is too low`);
-    // The shard lacks that voter, so an orchestrator must not stop another machine.
-    const lost = predecessorOf(this.map, this.index, own);
-    if (lost !== undefined) return notReady(`this machine ${predecessorAdvice(lost)}`);
-    if (leaderless >= 0) return notReady(`shard ${leaderless} has no leader yet`);
-    if (!this.users.areKnown)
-      return notReady('shard 0, which keeps the users, has not answered yet');
-    const { obstacle } = this.#taker;
-    if (obstacle !== null && this.index < this.count) return notReady(obstacle);
-    // A member that has not caught up can forward, but its shard cannot spare another one yet.
-    return this.isServing || this.#isNeeded ? null : { ok: true, reason: null };
-  }
-
-  /** Whether the shard counts on the copy of this machine. In a move, it has a standby to spare. */
-  get #isNeeded(): boolean {
-    const { map, machine, index } = this;
-    const record = this.peers.recordOf(index);
-    if (votersOf(record).includes(machine)) return true;
-    const standbys = standbysOf(map, record);
-    const isInUse = index < this.count && !this.isLeaving;
-    return isInUse && standbys.includes(machine) && standbys.length <= map.replicas;
+    return portReadiness(this, this.#agreement.refusal, this.#taker.obstacle);
   }
 
   get #description() {
@@ -458,9 +384,13 @@ export class ShardNode implements ShardNetwork {
     };
   }
 
-  get #components(): MemberComponents {
+  get #present(): PresentMember {
     if (this.#member === null) throw new Error('the node is not assembled yet');
-    return this.#member.components;
+    return this.#member;
+  }
+
+  get #components(): MemberComponents {
+    return this.#present.components;
   }
 
   get #serving(): MemberComponents {

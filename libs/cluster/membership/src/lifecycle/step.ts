@@ -2,7 +2,7 @@ import { hasDiverged, refusesClients } from './member-state.ts';
 import type { MemberEnd, MemberState } from './member-state.ts';
 
 /** What the process of a shard sees of its member, ten times a second. */
-interface ShardFacts {
+export interface ShardFacts {
   /** Whether it has a log, and is a voter or a learner that clients may use. */
   readonly hasRole: boolean;
   /** Whether it has applied all that it knows to be committed. */

@@ -1,3 +1,4 @@
+import { noServer } from '@kiwi/coordinator';
 import type { AuditLog } from '@kiwi/observability';
 import type { ShardNode } from '@kiwi/shard-node';
 import { nodeContext } from './node-context.ts';
@@ -42,8 +43,11 @@ export async function assemble(
   const transport = await assembleTransport(node, predecessor, (peer): boolean =>
     consensus.raft.listensTo(peer),
   );
+  // The timers of the coordinator already run while the later steps wait for the disk.
+  let server = noServer;
   const consensus: ConsensusComponents = await assembleConsensus(node, transport, {
     commands: () => clients.redis.context.commands.table,
+    server: () => server,
     logWritten: (ms) => clients.redis.logWritten(ms),
   });
   const password = (): string => clients.redis.context.settings.requirepass;
@@ -55,6 +59,7 @@ export async function assemble(
     consensus,
     membership,
   );
+  server = clients.redis.facts;
   const components = { ...transport, ...consensus, ...membership, ...clients };
   const administration = await assembleAdministration(node, components);
   return {

@@ -1,7 +1,7 @@
 import type { Condition } from '@kiwi/admin-api';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Certificates, ClusterSecrets } from '@kiwi/listener';
-import type { Announcements, MemberLifecycle, PeerWatch } from '@kiwi/membership';
+import type { MemberLifecycle, PeerWatch } from '@kiwi/membership';
 import type { MachineSize } from '@kiwi/memory';
 import type { AuditLog } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
@@ -21,7 +21,6 @@ export interface MemberComponents {
   readonly audit: Pick<AuditLog, 'record'>;
   readonly latencySeconds: Readonly<Record<'read' | 'write', { readonly sum: number }>>;
   readonly peerWatch: PeerWatch;
-  readonly announcements: Pick<Announcements, 'hasShards'>;
   readonly rebuild: { isReplaced(member: string): boolean };
   readonly lifecycle: MemberLifecycle;
   readonly preference: { readonly preferred: readonly number[] };

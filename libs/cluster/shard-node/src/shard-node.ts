@@ -294,7 +294,6 @@ export class ShardNode implements ShardNetwork {
     this.member.began();
     components.lifecycle.on('rerouteClients', () => this.routing.servingChanged());
     components.lifecycle.on('stopMachine', () => this.#tellSupervisor({ type: 'shutdown' }));
-    components.announcements.hasShards = (peer) => this.peers.processCountOf(Number(peer)) > 0;
     this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
     this.resharding.use(components);
     this.routing.serve(components.redis.context);

@@ -1,3 +1,4 @@
+import { hook, sumOf } from '@kiwi/kernel';
 import type { Entry, LogIndex, LogStorage, LogWrite, StoredLog, Term } from '@kiwi/raft-core';
 
 /**
@@ -8,8 +9,8 @@ import type { Entry, LogIndex, LogStorage, LogWrite, StoredLog, Term } from '@ki
 export class OpenedStorage implements LogStorage {
   /** While it is set, no entry leaves the disk. The next compaction removes them all. */
   keepsEntries = false;
-  /** Learns the size of the entries in each write. */
-  onWrite: ((bytes: number) => void) | null = null;
+  /** Tells the size of the entries in each write, in bytes. */
+  readonly onWrite = hook<number>();
   readonly #storage: LogStorage;
   /** The result of the first `open`. Null afterwards. */
   #stored: StoredLog | null;
@@ -26,7 +27,7 @@ export class OpenedStorage implements LogStorage {
   }
 
   write(write: LogWrite): Promise<void> {
-    this.onWrite?.(write.entries.reduce((sum, { data }) => sum + data.length, 0));
+    this.onWrite.emit(sumOf(write.entries, ({ data }) => data.length));
     return this.#storage.write(write);
   }
 

@@ -99,10 +99,10 @@ export class DiskWatch {
   }
 
   start(): void {
-    this.#options.data.storage.onWrite = (bytes) => {
+    this.#options.data.storage.onWrite((bytes) => {
       // Raft is in the middle of a step, in which no checkpoint may begin.
       if (this.#space?.written(bytes)) queueMicrotask(() => this.#watchSpace());
-    };
+    });
     this.#look();
     this.#cancel = onSharedTimer(this.#options.clock, lookMs, () => this.#look());
   }

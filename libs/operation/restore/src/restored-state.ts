@@ -2,7 +2,7 @@ import type { RecordedDigest } from '@kiwi/backup';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
-import { release, operationError, StorageError } from '@kiwi/kernel';
+import { hook, operationError, release, StorageError } from '@kiwi/kernel';
 import {
   clientDatabaseOf,
   inMemory,
@@ -61,10 +61,8 @@ export type SlotsIn = (db: number) => SlotRanges;
  */
 export class RestoredState {
   readonly keyspace: Keyspace;
-  /** It hears of each entry that changes the slots, or what follows what. */
-  onStep: ((step: SlotStep) => void) | null = null;
-  /** It hears the entry and the `endCount` of each command that is turned back. */
-  onTurnedBack: (index: number, endCount: number) => void = () => undefined;
+  /** Tells the entry and the `endCount` of each command that is turned back. */
+  readonly onTurnedBack = hook<number, number>();
   /** The commands of this entry pass the gate, but do not run. */
   rehearsedIndex = Infinity;
   /** Null if the replay compares no digests. */
@@ -73,6 +71,8 @@ export class RestoredState {
   readonly #stateMachine: KiwiStateMachine;
   readonly #files: CheckpointStorage;
   readonly #store: CheckpointStore;
+  /** Null until `recordSteps`, because finding them slows a replay down. */
+  #steps: SlotStep[] | null = null;
   #index = 0;
   #term = 0;
   /** The entry that began the last run. Entries that wait behind a script are part of its run. */
@@ -104,7 +104,7 @@ export class RestoredState {
     });
     const { slots, executor } = this.#stateMachine;
     slots.onTurnedBack(() =>
-      this.onTurnedBack(executor.position.index, this.#stateMachine.framesRead),
+      this.onTurnedBack.emit(executor.position.index, this.#stateMachine.framesRead),
     );
     this.#store = new CheckpointStore({
       files,
@@ -116,6 +116,11 @@ export class RestoredState {
       nextTurn: () => new Promise((resolve) => clock.atEndOfTurn(resolve)),
       onReplaced: () => undefined,
     });
+  }
+
+  /** Returns a list that grows with each entry that changes the slots, or what follows what. */
+  recordSteps(): readonly SlotStep[] {
+    return (this.#steps ??= []);
   }
 
   /** The last log entry that it includes. */
@@ -331,16 +336,16 @@ export class RestoredState {
   }
 
   #apply(entry: Entry): void {
-    const { onStep } = this;
+    const steps = this.#steps;
     const machine = this.#stateMachine;
-    if (onStep !== null && !machine.isPaused) {
+    if (steps !== null && !machine.isPaused) {
       this.#run = { index: entry.index, timeMs: entryTimeMs(entry.data), before: this.#outline };
     }
     machine.apply([entry]);
     this.#index = entry.index;
     this.#term = entry.term;
-    if (onStep === null || machine.isPaused || this.#outline === this.#run.before) return;
-    onStep({ index: this.#run.index, timeMs: this.#run.timeMs, state: this.slotState });
+    if (steps === null || machine.isPaused || this.#outline === this.#run.before) return;
+    steps.push({ index: this.#run.index, timeMs: this.#run.timeMs, state: this.slotState });
   }
 
   /** It changes with every step that matters to a restore. Some steps keep the epoch. */

@@ -99,9 +99,9 @@ export class ShardLog {
   /** Some steps depend on the data, so it replays a route on which slots may change. */
   async historyOf(route: Replay): Promise<SlotHistory> {
     const first = await this.#stateAtStart(route);
-    const steps: SlotStep[] = [];
+    let steps: readonly SlotStep[] = [];
     if (await this.#isSettled(first, route)) return { first, steps };
-    await this.#inspect(route, (state) => (state.onStep = (step) => steps.push(step)));
+    await this.#inspect(route, (state) => (steps = state.recordSteps()));
     return { first, steps };
   }
 
@@ -137,7 +137,7 @@ export class ShardLog {
     await this.#inspect(route, (state) => {
       // The user may be undoing a command that never ends.
       state.rehearsedIndex = lastIndex;
-      state.onTurnedBack = (index, endCount) => turnedBack.add(`${index}:${endCount}`);
+      state.onTurnedBack((index, endCount) => turnedBack.add(`${index}:${endCount}`));
     });
     return turnedBack;
   }

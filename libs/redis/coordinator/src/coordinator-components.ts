@@ -18,7 +18,6 @@ import { LogFeatures } from './cluster/log-features.ts';
 import { ReplicationProgress } from './cluster/replication-progress.ts';
 import { Standbys } from './cluster/standbys.ts';
 import { StateComparison } from './comparison/state-comparison.ts';
-import { ColdReads } from './disk/cold-reads.ts';
 import { FlowControl } from './disk/flow-control.ts';
 import { ClusterNaming } from './duties/cluster-naming.ts';
 import { CommandSkipping } from './duties/command-skipping.ts';
@@ -26,8 +25,11 @@ import { ExpiryCleanup } from './duties/expiry-cleanup.ts';
 import { FeatureEnabling } from './duties/feature-enabling.ts';
 import { MemberForgetting } from './duties/member-forgetting.ts';
 import { LeaderLink } from './lanes/leader-link.ts';
+import type { LeaderLinkHost } from './lanes/leader-link.ts';
 import { ReadLane } from './lanes/read-lane.ts';
+import type { ReadLaneHost } from './lanes/read-lane.ts';
 import { RollCall } from './lanes/roll-call.ts';
+import type { RollCallHost } from './lanes/roll-call.ts';
 import { WriteLane } from './lanes/write-lane.ts';
 import { guardOfNode, memoryOfReads } from './memory/guard-of-node.ts';
 import { AnsweredClients } from './operations/answered-clients.ts';
@@ -36,6 +38,7 @@ import { defaultLimits } from './coordinator-options.ts';
 import type { CoordinatorOptions } from './coordinator-options.ts';
 import { CoordinatorStatistics } from './coordinator-statistics.ts';
 import { LongReads } from './scripts/long-reads.ts';
+import type { LongReadsHost } from './scripts/long-reads.ts';
 import { LongScripts } from './scripts/long-scripts.ts';
 import { ScriptsInFlight } from './scripts/scripts-in-flight.ts';
 import { SubscriberLogging } from './scripts/subscriber-logging.ts';
@@ -54,22 +57,42 @@ type Foundation = ReturnType<typeof foundationOf>;
 
 export type CoordinatorComponents = ReturnType<typeof partsOf>;
 
+/** What the components need of their coordinator. */
+interface Owner extends Pick<LongReadsHost, 'write'> {
+  /** Answers this node's batches when they are applied. */
+  readonly local: LocalBatches;
+  /** Runs at the end of each turn of the event loop in which there was work. */
+  readonly endOfTurn: () => void;
+}
+
+/** How the lanes call the components that are built on them. */
+type LaneCallbacks = Pick<LeaderLinkHost, 'beforeAppend' | 'aroundScripts'> &
+  Pick<ReadLaneHost, 'onTickWanted' | 'onLongRead'> &
+  Pick<RollCallHost, 'forwarderOf'>;
+
 /**
  * Builds the components of a coordinator from the bottom up: each one gets the components that it
- * uses.
- *
- * @param local answers this node's batches when they are applied
- * @param endOfTurn runs at the end of each turn of the event loop in which there was work
+ * uses, and callbacks for those above it.
  */
-export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfTurn: () => void) {
+export function partsOf(options: CoordinatorOptions, { local, endOfTurn, write }: Owner) {
   const nodeMemory: NodeMemory = memoryOfReads((): MemoryGuard => memory);
   const localScripting: LocalScripting = {
     mayMoveToLog: (args) => longReads.mayMove(args),
     runningMs: () => longScripts.runningMs,
-    liveSubscribers: () => subscribers.source,
+    liveSubscribers: () => options.server().subscribers,
   };
   const foundation = foundationOf(options, local, nodeMemory, localScripting, endOfTurn);
-  const lanes = lanesOf(foundation);
+  const callbacks: LaneCallbacks = {
+    beforeAppend: () => capacityLogging.beforeBatch(),
+    aroundScripts: {
+      prepare: () => foundation.clocks.pace.admits() && subscribers.beforeScript(),
+      appended: (batch) => scriptsInFlight.appended(batch),
+    },
+    onTickWanted: (timestampMinMs) => openBatches.requestTick(timestampMinMs),
+    onLongRead: (operation) => longReads.move(operation),
+    forwarderOf: (id) => waitingCommands.blocked.forwarderOf(id),
+  };
+  const lanes = lanesOf({ ...foundation, ...callbacks });
   const window = new BatchWindow(foundation);
   const openBatches = new OpenBatches({ ...foundation, ...lanes, window });
   const log = new LogSubmitter({ ...foundation, openBatches });
@@ -86,7 +109,7 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   const skipping = new CommandSkipping(batching);
   const { memory, capacityLogging } = guardOfNode(batching);
   const longScripts = new LongScripts({ ...batching, memory });
-  const longReads = new LongReads(batching);
+  const longReads = new LongReads({ ...batching, write });
   const fences = new Fences(batching);
   const commands = { fences, largeCommands, transactions, followed, waitingCommands, handOvers };
   const subscribers = new SubscriberLogging({ ...batching, enabling });
@@ -100,11 +123,6 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   const comparison = new StateComparison({
     ...foundation,
     digestFrom: (from) => digestStep({ keyspace: options.keyspace, scripts, users, catalog }, from),
-  });
-  lanes.link.beforeAppend(() => capacityLogging.beforeBatch());
-  lanes.link.aroundScripts({
-    prepare: () => foundation.clocks.pace.admits() && subscribers.beforeScript(),
-    appended: (batch) => scriptsInFlight.appended(batch),
   });
   return { ...features, forgetting, timeOuts, comparison, capacityLogging };
 }
@@ -165,10 +183,10 @@ function ownClockOf({ clock, wallClock, atEndOfTurn }: CoordinatorOptions) {
   return stoppableClock({ now, schedule, wallClock, atEndOfTurn });
 }
 
-function lanesOf(foundation: Foundation) {
+function lanesOf(foundation: Foundation & LaneCallbacks) {
   const link = new LeaderLink(foundation);
   const rollCall = new RollCall(foundation);
   const writes = new WriteLane({ ...foundation, link, rollCall });
-  const reads = new ReadLane({ ...foundation, cold: new ColdReads(foundation.keyspace) });
+  const reads = new ReadLane(foundation);
   return { link, rollCall, writes, reads };
 }

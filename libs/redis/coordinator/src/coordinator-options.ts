@@ -5,6 +5,7 @@ import type { Clock, NodeId } from '@kiwi/raft-core';
 import type { ScriptEngine } from '@kiwi/state-machine';
 import type { FeatureHold } from './cluster/log-features.ts';
 import type { PeerChannel } from './cluster/peer-channel.ts';
+import type { ServerFacts } from './cluster/server-facts.ts';
 
 export interface CoordinatorOptions {
   /** This node's id in log entries: 1..2^32-1. */
@@ -23,6 +24,10 @@ export interface CoordinatorOptions {
   /** Runs scripts. Without it there are no script commands. */
   readonly scripts?: ScriptEngine;
   readonly peers: PeerChannel;
+  /** A function, because the server is built on the coordinator. */
+  readonly server: () => ServerFacts;
+  /** Whether this node knows that its data are wrong, so that they must not outvote others. */
+  readonly abstains: () => boolean;
   /** The log features that another member has announced; see `LogFeatures`. Default: none. */
   readonly logFeaturesOf?: (member: NodeId) => readonly string[];
   /** Whether a member has announced its features since this node started. Default: all have. */

@@ -1,15 +1,9 @@
 import type { DataCommand } from '@kiwi/commands';
+import { hook } from '@kiwi/kernel';
 import type { MemoryGuard } from '@kiwi/memory';
 import type { NodeId, RaftNode } from '@kiwi/raft-core';
 import { effectsFrame, fullFrame } from '@kiwi/state-machine';
-import type {
-  Applier,
-  EncodedFrame,
-  FrameSource,
-  LocalBatches,
-  RewindableReply,
-  StateView,
-} from '@kiwi/state-machine';
+import type { Applier, EncodedFrame, RewindableReply, StateView } from '@kiwi/state-machine';
 import type { Clocks } from './clock/clocks.ts';
 import type { Suspension } from './cluster/consensus.ts';
 import type { LogFeatures } from './cluster/log-features.ts';
@@ -19,11 +13,11 @@ import type { StateComparison } from './comparison/state-comparison.ts';
 import type { FlowControl } from './disk/flow-control.ts';
 import type { ExpiryCleanup } from './duties/expiry-cleanup.ts';
 import { Housekeeping } from './housekeeping.ts';
-import { withdrawAbandoned } from './submitting/withdrawal.ts';
+import { leaderChanged, peerConnected } from './leader-changes.ts';
 import type { CoordinatorClient } from './operations/client.ts';
 import { Operation } from './operations/operation.ts';
 import type { LocalAction } from './operations/operation.ts';
-import { OwnFrames } from './operations/own-frames.ts';
+import { OwnBatches } from './own-batches.ts';
 import { peerMessageHandler } from './peer-messages.ts';
 import type { CoordinatorOptions } from './coordinator-options.ts';
 import { partsOf } from './coordinator-components.ts';
@@ -45,9 +39,11 @@ import { replyLost } from './blocking/time-outs.ts';
  * turn of the event loop into batches, submits the batches to the log through the leader, and
  * answers the operations when they are applied here (docs/internals/architecture.md).
  */
-export class Coordinator implements LocalBatches {
-  /** Called after a snapshot has taken the place of entries that this node has not applied. */
-  onStateReplaced: () => void = () => undefined;
+export class Coordinator {
+  /** A snapshot has taken the place of entries that this node has not applied. */
+  readonly onStateReplaced = hook();
+  /** The leader known to this node has changed. The same one may return in a later term. */
+  readonly onLeader = hook<NodeId | null>();
   readonly node: number;
   readonly incarnation: number;
   readonly stateMachine: StateView;
@@ -83,16 +79,20 @@ export class Coordinator implements LocalBatches {
   readonly scriptsInFlight: ScriptsInFlight;
   readonly #components: CoordinatorComponents;
   readonly #housekeeping: Housekeeping;
-  /** The batch of this node that is being applied, or has paused. */
-  #unfinished: OwnFrames | null = null;
+  readonly #ownBatches: OwnBatches;
   /** The applied index at the last check of memory. */
   #checkedIndex = 0;
-  readonly #leaderListeners: ((leader: NodeId | null) => void)[] = [];
 
   constructor(options: CoordinatorOptions) {
     this.node = options.node;
     this.incarnation = options.incarnation;
-    const components = partsOf(options, this, () => this.#endOfTurn());
+    this.#ownBatches = new OwnBatches(options, () => this.#components);
+    const components = partsOf(options, {
+      local: this.#ownBatches,
+      endOfTurn: () => this.#endOfTurn(),
+      write: (command, { client, args, db }, frame) =>
+        this.write(client, command, args, db, frame, 0, frame.length),
+    });
     this.#components = components;
     this.#housekeeping = new Housekeeping(components);
     this.stateMachine = components.stateMachine;
@@ -113,10 +113,8 @@ export class Coordinator implements LocalBatches {
     this.longScripts = components.longScripts;
     this.subscribers = components.subscribers;
     this.scriptsInFlight = components.scriptsInFlight;
-    components.longReads.write = (client, command, { args, db }, frame) =>
-      this.write(client, command, args, db, frame, 0, frame.length);
     options.peers.onMessage(peerMessageHandler(components));
-    options.peers.onConnected((peer) => this.#peerConnected(peer));
+    options.peers.onConnected((peer) => peerConnected(components, peer));
   }
 
   /** Memory used by the newest entries of the log, in bytes. */
@@ -130,7 +128,10 @@ export class Coordinator implements LocalBatches {
    */
   start(raft: RaftNode): void {
     this.#components.consensus.connect(raft);
-    raft.on('leader', ({ leader }) => this.#leaderChanged(leader));
+    raft.on('leader', ({ leader }) => {
+      leaderChanged(this.#components, leader);
+      this.onLeader.emit(leader);
+    });
     raft.on('membership', () => this.wake());
     this.#housekeeping.start();
     this.comparison.start();
@@ -139,11 +140,6 @@ export class Coordinator implements LocalBatches {
   /** Call it for any input of a client, which may take memory without causing an operation. */
   wake(): void {
     this.#housekeeping.wake();
-  }
-
-  /** Adds a listener for the leader known to this node. The same one may return in a later term. */
-  onLeader(listener: (leader: NodeId | null) => void): void {
-    this.#leaderListeners.push(listener);
   }
 
   /**
@@ -246,7 +242,7 @@ export class Coordinator implements LocalBatches {
    * called the script waits for it.
    */
   busyErrorFor(client: CoordinatorClient): string | null {
-    return this.#unfinished?.client === client ? null : this.longScripts.busyError;
+    return this.#ownBatches.client === client ? null : this.longScripts.busyError;
   }
 
   /**
@@ -400,26 +396,6 @@ export class Coordinator implements LocalBatches {
     this.#components.log.submit(client, [frame, { action: write }]);
   }
 
-  framesOf(sequence: number): FrameSource {
-    const { clock, observer, reads, turn, window, writes } = this.#components;
-    const batch = writes.applied(sequence);
-    reads.runBefore(batch.readsBefore);
-    const beganMs = clock.now();
-    return (this.#unfinished = new OwnFrames(this.#components, batch, () => {
-      const now = clock.now();
-      this.#unfinished = null;
-      this.statistics.batchApplied(batch);
-      observer?.writeBatch(batch.operations.length, now - batch.formedMs);
-      window.applied(batch.operations.length, now - beganMs);
-      writes.progressed(now);
-      turn.schedule();
-    }));
-  }
-
-  gap(): void {
-    this.#components.writes.sendAgain();
-  }
-
   /**
    * Call it outside `apply` after a snapshot has replaced the state. Batches of this node that the
    * snapshot contains were executed elsewhere. The others are sent again.
@@ -427,40 +403,18 @@ export class Coordinator implements LocalBatches {
   stateReplaced(): void {
     const { timeOuts, waitingCommands, writes } = this.#components;
     const skipped = this.fences.stateReplaced();
-    timeOuts.failOperations(this.#unfinished?.unanswered() ?? []);
-    this.#unfinished = null;
+    this.#ownBatches.failUnfinished();
     timeOuts.failSkipped(skipped);
     waitingCommands.stateReplaced(replyLost);
     this.handOvers.stateReplaced();
-    this.onStateReplaced();
+    this.onStateReplaced.emit();
     writes.sendAgain();
-  }
-
-  #leaderChanged(leader: NodeId | null): void {
-    const { consensus, link, writes } = this.#components;
-    if (consensus.leader === null) withdrawAbandoned(this.#components);
-    consensus.leader = leader;
-    link.leaderChanged();
-    this.#components.enabling.leaderChanged();
-    this.#components.capacityLogging.leaderChanged();
-    this.subscribers.leaderChanged();
-    this.scriptsInFlight.leaderChanged();
-    this.memory.leaderChanged();
-    if (leader !== null) writes.sendAgain();
-    for (const listener of this.#leaderListeners) listener(leader);
-  }
-
-  /** A connection has been established or restored. Messages of the last one may be lost. */
-  #peerConnected(peer: NodeId): void {
-    this.#components.skipping.peerConnected(peer);
-    const { consensus, writes } = this.#components;
-    if (peer === consensus.leader) writes.sendAgain();
   }
 
   get #isIdle(): boolean {
     const { answered, largeCommands, openBatches, reads, writes } = this.#components;
     return (
-      this.#unfinished?.client === undefined &&
+      this.#ownBatches.client === undefined &&
       writes.idle &&
       reads.idle &&
       !reads.postponed.isBusy &&

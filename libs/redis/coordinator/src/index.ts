@@ -3,6 +3,8 @@ export { clockToleranceMs } from './clock/member-clocks.ts';
 export { noPeers } from './cluster/peer-channel.ts';
 export type { PeerChannel } from './cluster/peer-channel.ts';
 export { LogFeatures } from './cluster/log-features.ts';
+export { noServer } from './cluster/server-facts.ts';
+export type { ServerFacts } from './cluster/server-facts.ts';
 export type { Difference } from './comparison/differences.ts';
 export { resendAfterMs } from './lanes/write-lane.ts';
 export { peerMessage } from './messages/catalog.ts';

@@ -92,7 +92,8 @@ export function createServerContext(
   predecessor?.pubsub.moveTo(member, logger);
   const pubsub = predecessor?.pubsub ?? new PubSub(member, atEndOfTurn, logger);
   coordinator.stateMachine.revocations.onChanged(() => pubsub.revocationsChanged());
-  const tracking = new TrackingTable(keyspace, settings, queueMicrotask);
+  const isTooLarge = () => coordinator.memory.ledger.accounts.tracking.remaining() < 0;
+  const tracking = new TrackingTable(keyspace, settings, queueMicrotask, isTooLarge);
   const clients = () => [...sessions, ...(shards?.routing.sessions ?? [])];
   const evicting = { clients, memory: coordinator.memory, process, settings, statistics, logger };
   predecessor?.clientEviction.moveTo(evicting);
@@ -171,7 +172,6 @@ export function createServerContext(
     () => extension?.heapBytes ?? 0,
   );
   Object.assign(context, { extension });
-  coordinator.flow.otherLagMs = () => extension?.lagMs ?? 0;
 
   return context;
 }
@@ -200,10 +200,8 @@ function followCoordinator(context: ServerContext): void {
   const { coordinator, settings, pubsub, tracking, sentinelMaster } = context;
   const { stateMachine } = coordinator;
   stateMachine.executor.useEncodingLimits(settings);
-  coordinator.longScripts.busyAfterMs = () => settings.busyReplyThresholdMs;
-  coordinator.subscribers.source = pubsub.census.forScripts;
   coordinator.subscribers.allChanged();
-  coordinator.onStateReplaced = () => pubsub.missed();
+  coordinator.onStateReplaced(() => pubsub.missed());
   coordinator.onLeader(() => pubsub.census.leaderChanged());
   stateMachine.onPublished((publication) => {
     const { running } = coordinator;

@@ -1,3 +1,4 @@
+import type { ServerFacts } from '@kiwi/coordinator';
 import { keepAlive, pause } from '@kiwi/kernel';
 import type { Cancel, Clock } from '@kiwi/kernel';
 import { protectedModeText } from './access/access-control.ts';
@@ -31,6 +32,8 @@ const usersUnknown = 'LOADING This node has not reached shard 0 yet';
 /** The Redis protocol of a node: accepts connections and runs their sessions. */
 export class RedisServer {
   readonly context: ServerContext;
+  /** For `CoordinatorOptions.server`. */
+  readonly facts: ServerFacts;
   readonly #follower: Follower | null;
   readonly #watches: CallWatches | null;
   /** Unlike `context.clock`, it goes on after the server has stopped. */
@@ -44,6 +47,7 @@ export class RedisServer {
     this.#clock = environmentOf(options).clock;
     this.#watches = options.watches ?? null;
     this.context = createServerContext(options, predecessor ?? null);
+    this.facts = factsOf(this.context);
     if (this.context.shards === null) serveClientTopics(this.context.members, this.context);
     serveParameters(this.context);
     serveRewrite(this.context);
@@ -178,4 +182,16 @@ export class RedisServer {
     this.#stopCron?.();
     this.#follower?.stop();
   }
+}
+
+function factsOf({ settings, extension, pubsub }: ServerContext): ServerFacts {
+  return {
+    get busyAfterMs() {
+      return settings.busyReplyThresholdMs;
+    },
+    get lagMs() {
+      return extension?.lagMs ?? 0;
+    },
+    subscribers: pubsub.census.forScripts,
+  };
 }

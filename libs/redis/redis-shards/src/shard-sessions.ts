@@ -56,9 +56,9 @@ export class ShardSessions implements Routing {
     ]);
     this.tableChanged();
     const { fences } = context.coordinator;
-    fences.onFenced = () => {
+    fences.onFenced(() => {
       for (const proxy of this.#proxies) if (fences.covers(proxy)) proxy.abort();
-    };
+    });
   }
 
   get sessions(): Session[] {

@@ -8,7 +8,13 @@ import type { Founding } from '@kiwi/data-directory';
 import { idleIntervalMs } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
-import { Bootstrap, CheckpointTurns, followMembership, MemberSizes } from '@kiwi/membership';
+import {
+  Bootstrap,
+  CheckpointTurns,
+  followMembership,
+  MemberSizes,
+  refusesClients,
+} from '@kiwi/membership';
 import { logRaftEvents, PersistenceReport } from '@kiwi/node-status';
 import { stateMemory } from '@kiwi/process-limits';
 import { RaftNode } from '@kiwi/raft-core';
@@ -55,6 +61,7 @@ export interface ConsensusComponents {
 /** What consensus needs from the Redis server, which is assembled after it. */
 interface RedisHooks {
   readonly commands: ConstructorParameters<typeof ScriptEngine>[0]['commands'];
+  readonly server: CoordinatorOptions['server'];
   readonly logWritten: (ms: number) => void;
 }
 
@@ -125,7 +132,7 @@ export async function assembleConsensus(
 function createReplica(
   node: NodeContext,
   { transport, announcements, clusterId }: TransportComponents,
-  { commands }: RedisHooks,
+  redis: RedisHooks,
   given: Pick<CoordinatorOptions, 'keyspace' | 'isLoading' | 'onSuperseded'>,
 ): Coordinator {
   const { configuration, world, logger, data, shard, metrics, memory } = node;
@@ -134,7 +141,7 @@ function createReplica(
   const scripts = new ScriptEngine({
     lua: loadLua,
     shard: shard?.foundingShape ?? null,
-    commands,
+    commands: redis.commands,
     onLog: (level, text) => scriptLog[scriptLogLevels[level] ?? 'info'](text),
   });
   const coordinator = new Coordinator({
@@ -145,6 +152,8 @@ function createReplica(
     commands: new CommandTable([...dataCommands, ...scripts.commands]),
     scripts,
     peers: peerChannel(transport),
+    server: redis.server,
+    abstains: () => refusesClients(node.lifecycle.state),
     logFeaturesOf: (member) => announcements.of(member)?.logFeatures ?? [],
     hold: {
       isManual: cluster.finalizeUpgrades === 'manual',

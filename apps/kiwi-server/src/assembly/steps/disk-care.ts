@@ -1,6 +1,6 @@
 import type { GrpcRemoteNodes } from '@kiwi/admin-api';
 import { randomUuid } from '@kiwi/kernel';
-import { CheckpointDonor, SelfRepair, SetAsideSpace } from '@kiwi/membership';
+import { CheckpointDonor, refusesClients, SelfRepair, SetAsideSpace } from '@kiwi/membership';
 import type { ClusterView } from '@kiwi/membership';
 import { DiskWatch, hasMajorityWithSpace } from '@kiwi/node-status';
 import type { NodeContext } from '../node-context.ts';
@@ -59,7 +59,7 @@ export function assembleDiskCare(
       raft,
       files,
       clock,
-      isDamaged: () => repair.damage !== null || coordinator.comparison.abstains(),
+      isDamaged: () => repair.damage !== null || refusesClients(lifecycle.state),
       newId: () => randomUuid(world.random),
     }),
   };

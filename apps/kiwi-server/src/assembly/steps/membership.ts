@@ -9,6 +9,7 @@ import {
   ClusterView,
   LeaderPreference,
   OwnRebuild,
+  refusesClients,
   remoteNodes,
   ReturningMember,
   SuccessorWatch,
@@ -88,8 +89,6 @@ export async function assembleMembership(
     clock: world.clock,
   });
   const rebuild = new OwnRebuild(node, { raft, comparison, cluster: clusterAdmin });
-  if (shard === null)
-    peers.announcements.onShardsExpected = () => lifecycle.dispatch({ type: 'shardsExpected' });
   const diskCare = assembleDiskCare(node, peers, consensus, { view, remote });
   const preference = createPreference(node, peers, consensus, diskCare);
   const successor = new SuccessorWatch(node, { raft, transport, secrets, remote });
@@ -98,7 +97,7 @@ export async function assembleMembership(
 }
 
 function createPreference(
-  { configuration, world, logger, shard, nodeId }: NodeContext,
+  { configuration, world, logger, lifecycle, shard, nodeId }: NodeContext,
   { transport, peerWatch }: TransportComponents,
   { raft, coordinator, persistence }: ConsensusComponents,
   { diskWatch }: DiskCareComponents,
@@ -113,7 +112,7 @@ function createPreference(
       persistence.loading !== null ||
       diskWatch.lacksSpace ||
       diskWatch.repair.damage !== null ||
-      coordinator.comparison.abstains() ||
+      refusesClients(lifecycle.state) ||
       coordinator.comparison.differences.some(({ member }) => member === nodeId) ||
       shard?.isLeaving === true,
     clock: world.clock,

@@ -73,13 +73,14 @@ export async function assembleTransport(
     host: cluster.announceHost === '' ? self.host : cluster.announceHost,
     port: cluster.announcePort === 0 ? server.port : cluster.announcePort,
   };
-  const announcements = new Announcements(
-    transport,
-    shard === null ? { ...announced, size: node.size } : announced,
-    cluster.finalizeUpgrades === 'manual',
-    transportLog,
-  );
-  announcements.hadSecret = () => olderPeers.hadSecret;
+  const announcements: Announcements = new Announcements(transport, {
+    own: shard === null ? { ...announced, size: node.size } : announced,
+    holdsFeatures: cluster.finalizeUpgrades === 'manual',
+    hasShards: (peer) => shard !== null && shard.peers.processCountOf(Number(peer)) > 0,
+    onShardsExpected: () => node.lifecycle.dispatch({ type: 'shardsExpected' }),
+    hadSecret: () => olderPeers.hadSecret,
+    logger: transportLog,
+  });
   // A successor keeps the ports of its process.
   announcements.replicaPort = predecessor?.announcements.replicaPort ?? 0;
   return {

@@ -26,12 +26,14 @@ function node(holdsFeatures = false) {
       return true;
     },
   };
-  const announcements = new Announcements(
-    transport,
-    { host: 'one', port: 7379 },
+  const announcements = new Announcements(transport, {
+    own: { host: 'one', port: 7379 },
     holdsFeatures,
-    silentLogger,
-  );
+    hasShards: () => false,
+    onShardsExpected: () => undefined,
+    hadSecret: () => false,
+    logger: silentLogger,
+  });
   const announce = (announcement: unknown): void =>
     received(peerMessage.announced.kind, Buffer.from(JSON.stringify(announcement)));
   return { announcements, announce, connected: () => connected(), sent };

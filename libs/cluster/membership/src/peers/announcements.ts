@@ -59,6 +59,18 @@ const announcement = message<Announcement>({
 
 export type PeerMessages = Pick<GrpcTransport, 'onPeerState' | 'onPeerMessage' | 'sendPeer'>;
 
+interface AnnouncementsOptions {
+  readonly own: Announced & Pick<Announcement, 'size'>;
+  readonly holdsFeatures: boolean;
+  /** Whether the machine of a peer runs with shards, as far as this node knows. */
+  readonly hasShards: (peer: NodeId) => boolean;
+  /** Called when a peer says that about this node. */
+  readonly onShardsExpected: () => void;
+  /** See `OlderPeers`. */
+  readonly hadSecret: () => boolean;
+  readonly logger: Logger;
+}
+
 /** This is more nodes than any cluster has. Without a secret, anybody can invent them. */
 const othersMax = 1_000;
 
@@ -72,22 +84,12 @@ const announcementBytesMax = 16 * 1024;
 export class Announcements {
   /** The port on which this node acts as a replica, or 0. Set it before the transport starts. */
   replicaPort = 0;
-  /** Whether the machine of a peer runs with shards, as far as this node knows. */
-  hasShards: (peer: NodeId) => boolean = () => false;
-  /** Called when a peer says that about this node. */
-  onShardsExpected: () => void = () => undefined;
-  /** See `OlderPeers`. */
-  hadSecret: () => boolean = () => false;
   readonly #others = new Map<string, Announcement>();
   /** Why this node exchanges no Raft messages with a peer. */
   readonly objections = new Map<NodeId, string>();
 
-  constructor(
-    transport: PeerMessages,
-    own: Announced & Pick<Announcement, 'size'>,
-    holdsFeatures: boolean,
-    logger: Logger,
-  ) {
+  constructor(transport: PeerMessages, options: AnnouncementsOptions) {
+    const { own, holdsFeatures, hasShards, onShardsExpected, hadSecret, logger } = options;
     const heldFeatures = holdsFeatures ? newLogFeatures : [];
     const offered = logFeatures.filter((one) => !heldFeatures.includes(one));
     transport.onPeerState((peer, state) => {
@@ -98,15 +100,15 @@ export class Announcements {
         logFeatures: offered,
         heldFeatures,
         replicaPort: this.replicaPort,
-        expectsShards: this.hasShards(peer),
-        ...(this.hadSecret() && { hadSecret: true }),
+        expectsShards: hasShards(peer),
+        ...(hadSecret() && { hadSecret: true }),
       };
       transport.sendPeer(peer, ...peerMessage.announced.of(sent));
     });
     const announced = peerMessage.announced.to((from, received) => {
       if (!fits(announcement, received) || received.host === '' || received.port === 0) return;
       if (JSON.stringify(received).length > announcementBytesMax) return;
-      if (received.expectsShards === true) this.onShardsExpected();
+      if (received.expectsShards === true) onShardsExpected();
       if (!this.#others.has(from) && this.#others.size >= othersMax) return;
       this.#others.set(from, received);
       const reason = objectionToRelease(received);

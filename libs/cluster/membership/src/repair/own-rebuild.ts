@@ -6,7 +6,7 @@ import type { Clock, Logger } from '@kiwi/kernel';
 import type { AuditLog } from '@kiwi/observability';
 import type { NodeId, RaftNode } from '@kiwi/raft-core';
 import type { MemberLifecycle } from '../lifecycle/member-lifecycle.ts';
-import { hasDiverged, refusesClients } from '../lifecycle/member-state.ts';
+import { hasDiverged } from '../lifecycle/member-state.ts';
 import { pruneDamagedFolders } from './damaged-folders.ts';
 
 const retryMs = 1_000;
@@ -24,7 +24,7 @@ interface RebuiltNode {
 
 export interface OwnRebuildParts {
   readonly raft: Pick<RaftNode, 'on' | 'readIndex' | 'status' | 'transferLeadership'>;
-  readonly comparison: Pick<Coordinator['comparison'], 'onOutvoted' | 'abstains'>;
+  readonly comparison: Pick<Coordinator['comparison'], 'onOutvoted'>;
   readonly cluster: AdminPort['cluster'];
 }
 
@@ -52,8 +52,7 @@ export class OwnRebuild {
     lifecycle.on('recordRebuild', () => this.#record());
     lifecycle.on('finishRebuild', () => void this.#finish());
     const outvoted = () => lifecycle.dispatch({ type: 'outvoted' });
-    comparison.onOutvoted = outvoted;
-    comparison.abstains = () => refusesClients(lifecycle.state);
+    comparison.onOutvoted(outvoted);
     raft.on('oldCopy', ({ peer, heldIndex }) => {
       node.logger.error('old_copy', { peer, heldIndex });
       this.#giveUp('old_copy');

@@ -42,12 +42,12 @@ export class ClusterResharding {
     this.#serve(member);
     if (this.#node.index !== 0) return;
     const host = leaderHost(this.#node, member, this.#clock, () => coordinator.waiting);
-    const coordinator: ReshardingCoordinator = new ReshardingCoordinator(host);
-    coordinator.onEnded = ({ phase, from, to, keys, startedMs, phaseMs }) => {
+    const coordinator: ReshardingCoordinator = new ReshardingCoordinator(host, (plan) => {
+      const { phase, from, to, keys, startedMs, phaseMs } = plan;
       if (phase !== 'done') return;
       const durationMs = Math.round(phaseMs - startedMs);
       member.audit.record('resharding_finished', { from, to, keys, durationMs });
-    };
+    });
     this.#leading = { coordinator, admin: new ReshardingAdmin(host) };
   }
 

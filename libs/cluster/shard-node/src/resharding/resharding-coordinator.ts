@@ -26,16 +26,17 @@ interface Stage {
  * A former leader may take further steps, but the logs refuse those that could do harm.
  */
 export class ReshardingCoordinator {
-  /** Called in the leader that has ended a plan. */
-  onEnded: (plan: Plan) => void = () => undefined;
   readonly #host: ReshardingCoordinatorHost;
+  readonly #onEnded: (plan: Plan) => void;
   #stage: Stage | null = null;
   #isActive = false;
   #progressMs = 0;
   #failure: string | null = null;
 
-  constructor(host: ReshardingCoordinatorHost) {
+  /** @param onEnded is called in the leader that has ended a plan */
+  constructor(host: ReshardingCoordinatorHost, onEnded: (plan: Plan) => void) {
     this.#host = host;
+    this.#onEnded = onEnded;
   }
 
   /** Why the plan has made no progress for some seconds, or null. */
@@ -88,7 +89,7 @@ export class ReshardingCoordinator {
     const { log } = this.#host;
     await log.commit(phaseFrame.of({ serial: stage.serial, phase: next }));
     const { plan: result, isRunning } = log.state;
-    if (!isRunning && result?.id === plan.id && result.phase === next) this.onEnded(result);
+    if (!isRunning && result?.id === plan.id && result.phase === next) this.#onEnded(result);
   }
 
   /** Returns the phase that follows. @throws Error that says why the plan has to wait */

@@ -83,7 +83,7 @@ export class ReshardingCluster {
       return await action();
     };
     const host = this.#hostOf(call, () => coordinator.waiting);
-    const coordinator: ReshardingCoordinator = new ReshardingCoordinator(host);
+    const coordinator: ReshardingCoordinator = new ReshardingCoordinator(host, () => undefined);
     const wake = () => {
       leader.callsLeft = Infinity;
       leader.isPaused = false;

@@ -43,7 +43,6 @@ export class OpenBatches {
     this.writes = writes;
     this.reads = reads;
     this.revocations = stateMachine.revocations;
-    reads.onTickWanted = (timestampMinMs) => this.requestTick(timestampMinMs);
   }
 
   /** The current batch for the log, or null. */

@@ -34,7 +34,6 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import { blockFrame, goneFrame, takeFrame, timeOutFrame, unblockFrame } from '@kiwi/state-machine';
 import type { BlockOutcome, Incarnation, Pop, RewindableReply, Taken } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
-import type { RollCall } from '../lanes/roll-call.ts';
 import type { AnsweredClients } from '../operations/answered-clients.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
 import type { Operation } from '../operations/operation.ts';
@@ -63,7 +62,6 @@ export interface WaitingCommandsHost extends Host<
   readonly log: LogSubmitter;
   readonly answered: AnsweredClients;
   readonly handOvers: HandOvers;
-  readonly rollCall: RollCall;
 }
 
 export class WaitingCommands {
@@ -92,7 +90,6 @@ export class WaitingCommands {
       answered: (client, taken) => this.#answered(client, taken),
       submitAgain: (operation) => this.#submitAgain(operation),
     });
-    host.rollCall.forwarderOf = (id) => this.blocked.forwarderOf(id);
   }
 
   submit(

@@ -4,6 +4,7 @@ import type { Turn } from '../turn.ts';
 import type { Consensus } from './consensus.ts';
 import type { LogFeatures } from './log-features.ts';
 import type { PeerChannel } from './peer-channel.ts';
+import type { ServerFacts } from './server-facts.ts';
 
 import type { Clock } from '@kiwi/raft-core';
 
@@ -16,6 +17,7 @@ interface Shared {
   readonly consensus: Consensus;
   readonly logFeatures: LogFeatures;
   readonly peers: PeerChannel;
+  readonly server: () => ServerFacts;
   readonly turn: Turn;
   readonly logger: Logger;
 }

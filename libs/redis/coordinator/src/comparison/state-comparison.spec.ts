@@ -100,7 +100,7 @@ describe('members that compare their digests', () => {
   it('outvote nobody without a quorum of the voters, and then want no new member', async () => {
     const { leader, follower } = await start(5);
     const others = cluster.nodes.filter((node) => node !== leader && node !== follower);
-    for (const { coordinator } of others.slice(1)) coordinator.comparison.abstains = () => true;
+    for (const { id } of others.slice(1)) cluster.abstaining.add(id);
     dbOf(follower).put('key', 'other');
     await rounds(2, follower);
     expect(findings()).toEqual(Array(5).fill(`${follower.id}? ${slotOf('key')}`));

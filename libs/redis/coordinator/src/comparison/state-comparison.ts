@@ -1,4 +1,4 @@
-import { onSharedTimer } from '@kiwi/kernel';
+import { hook, onSharedTimer } from '@kiwi/kernel';
 import { isUnreadable } from '@kiwi/keyspace';
 import type { Membership, NodeId } from '@kiwi/raft-core';
 import { areaCount, encodeSample, startOf } from '@kiwi/state-machine';
@@ -19,6 +19,7 @@ export interface StateComparisonHost extends Host<
 > {
   readonly run: { readonly node: number; readonly incarnation: number };
   readonly digestFrom: (from: DigestQuestion['from']) => DigestStep;
+  readonly abstains: () => boolean;
   readonly digestIntervalMs?: number;
   readonly isLoading?: () => boolean;
 }
@@ -56,10 +57,8 @@ export class StateComparison {
   comparisons = 0;
   /** How often such a step was the last of a round. */
   rounds = 0;
-  /** Called after each step that leaves this node outvoted. */
-  onOutvoted: () => void = () => undefined;
-  /** Whether this node knows that its data are wrong, so that they must not outvote others. */
-  abstains: () => boolean = () => false;
+  /** A step has left this node outvoted. */
+  readonly onOutvoted = hook();
   readonly #host: StateComparisonHost;
   readonly #intervalMs: number;
   readonly #differences: Differences;
@@ -185,7 +184,8 @@ export class StateComparison {
   #digest({ index, from }: Omit<DigestQuestion, 'id'>): DigestStep | null {
     const { clock, stateMachine, digestFrom, logger, isLoading } = this.#host;
     const { appliedIndex, isPaused } = stateMachine;
-    if (appliedIndex > index || isPaused || isLoading?.() === true || this.abstains()) return null;
+    if (appliedIndex > index || isPaused || isLoading?.() === true || this.#host.abstains())
+      return null;
     const startedMs = clock.now();
     try {
       return digestFrom(from);
@@ -223,7 +223,7 @@ export class StateComparison {
     const steps = comparableSteps(answers, this.#host.consensus.node);
     if (steps.size < 2) return;
     this.#differences.judge(question, steps, this.#membership);
-    if (this.isOutvoted(this.#host.consensus.node)) this.onOutvoted();
+    if (this.isOutvoted(this.#host.consensus.node)) this.onOutvoted.emit();
     const own = steps.get(this.#host.consensus.node);
     if (own !== undefined) this.comparisons++;
     if (own?.next.area === areaCount) this.rounds++;

@@ -19,16 +19,17 @@ interface Wait {
  * keys that only a script knows, it reads blocking.
  */
 export class ColdReads {
-  /** It is called when all that a client has waited for is read. */
-  onLoaded: (client: CoordinatorClient) => void = () => undefined;
   readonly #keyspace: Keyspace;
+  readonly #onLoaded: (client: CoordinatorClient) => void;
   readonly #waits = new Map<CoordinatorClient, Wait>();
   /** The cache must keep the results of all these reads. */
   #started = 0;
   readonly #reads: Promise<unknown>[] = [];
 
-  constructor(keyspace: Keyspace) {
+  /** @param onLoaded is called when all that a client has waited for is read */
+  constructor(keyspace: Keyspace, onLoaded: (client: CoordinatorClient) => void) {
     this.#keyspace = keyspace;
+    this.#onLoaded = onLoaded;
   }
 
   get isIdle(): boolean {
@@ -90,7 +91,7 @@ export class ColdReads {
       if (--wait.left > 0) return;
       this.#waits.delete(client);
       this.#started -= wait.started;
-      this.onLoaded(client);
+      this.#onLoaded(client);
     };
     for (const read of reads) void read.then(ended);
   }

@@ -12,7 +12,9 @@ const slowBatchMs = 100;
 /** Keys are read from disk this long before they expire. */
 const expiryLeadMs = 300;
 
-export interface FlowControlHost extends Host<'clock' | 'keyspace' | 'consensus' | 'peers'> {
+export interface FlowControlHost extends Host<
+  'clock' | 'keyspace' | 'consensus' | 'peers' | 'server'
+> {
   readonly cutPressure: () => number;
   readonly clocks: { now(): number };
   readonly stateMachine: Pick<StateView, 'diskGate' | 'followed'>;
@@ -24,8 +26,6 @@ export interface FlowControlHost extends Host<'clock' | 'keyspace' | 'consensus'
  * tells the leader while it is behind. So does one whose search indexes are behind.
  */
 export class FlowControl {
-  /** For how long something else on this node has been behind the writes. */
-  otherLagMs = (): number => 0;
   readonly #host: FlowControlHost;
   /** The commit indexes that this node has not applied yet, and since when it knows them. */
   #unapplied: { readonly index: LogIndex; readonly sinceMs: number }[] = [];
@@ -70,7 +70,7 @@ export class FlowControl {
   /** Call it ten times a second. */
   refresh(): void {
     const isOnDisk = this.#host.keyspace.disk !== null;
-    this.#report(Math.max(isOnDisk ? this.#applyLagMs() : 0, this.otherLagMs()));
+    this.#report(Math.max(isOnDisk ? this.#applyLagMs() : 0, this.#host.server().lagMs));
     if (isOnDisk) this.#readDue();
     for (const member of this.#behindUntilMs.keys()) {
       if (this.hasCaughtUp(member)) this.#behindUntilMs.delete(member);

@@ -15,7 +15,11 @@ const batch = (sequence: number, incarnation = 1): Buffer =>
 
 describe('LeaderIntake', () => {
   const intake = (applied = new AppliedSequences()): LeaderIntake =>
-    new LeaderIntake({ nowUs: () => 1_000_000, isUnsettled: () => false }, () => 0.5, applied);
+    new LeaderIntake({ nowUs: () => 1_000_000, isUnsettled: () => false }, () => 0.5, applied, {
+      admits: () => true,
+      beforeAppend: () => undefined,
+      aroundScripts: { prepare: () => true, appended: () => undefined },
+    });
 
   it('appends each batch once per term, and none before its predecessor', () => {
     const one = intake();

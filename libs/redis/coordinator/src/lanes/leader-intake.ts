@@ -18,10 +18,18 @@ export interface LeaderClock {
 }
 
 /** What the leader does around a batch that may run a script. */
-export interface ScriptHooks {
+interface ScriptHooks {
   /** Returns false if the batch must wait. */
   prepare(): boolean;
   appended(batch: BatchOrigin): void;
+}
+
+export interface IntakeHooks {
+  /** Whether a batch may be appended now. */
+  readonly admits: (batch: BatchOrigin) => boolean;
+  /** It may append an entry ahead of the batch. */
+  readonly beforeAppend: () => void;
+  readonly aroundScripts: ScriptHooks;
 }
 
 /**
@@ -30,10 +38,7 @@ export interface ScriptHooks {
  * check at apply decides.
  */
 export class LeaderIntake {
-  /** Whether a batch may be appended now. */
-  admits: (batch: BatchOrigin) => boolean = () => true;
-  beforeAppend: () => void = () => undefined;
-  scripts: ScriptHooks | null = null;
+  readonly #hooks: IntakeHooks;
   readonly #clock: LeaderClock;
   readonly #random: () => number;
   readonly #applied: Pick<AppliedSequences, 'lastSequence'>;
@@ -43,10 +48,12 @@ export class LeaderIntake {
     clock: LeaderClock,
     random: () => number,
     applied: Pick<AppliedSequences, 'lastSequence'>,
+    hooks: IntakeHooks,
   ) {
     this.#clock = clock;
     this.#random = random;
     this.#applied = applied;
+    this.#hooks = hooks;
   }
 
   /** A new term has begun. Batches appended in the last term may be lost. */
@@ -63,9 +70,10 @@ export class LeaderIntake {
     const verdict = this.#appended.verdict(batch, applied);
     if (verdict === 'duplicate' || verdict === 'gap') return verdict;
     if (this.#clock.isUnsettled()) return 'overloaded';
-    if (!this.admits(batch)) return 'overloaded';
-    if (mayRunScript && this.scripts?.prepare() === false) return 'overloaded';
-    this.beforeAppend();
+    const { admits, beforeAppend, aroundScripts } = this.#hooks;
+    if (!admits(batch)) return 'overloaded';
+    if (mayRunScript && !aroundScripts.prepare()) return 'overloaded';
+    beforeAppend();
     // An entry that was appended in an earlier term may still be in the log, so its bytes must not
     // change.
     const own = isStamped(entry) ? Buffer.from(entry) : entry;
@@ -76,7 +84,7 @@ export class LeaderIntake {
     if (result === 'overloaded') eraseStamp(own);
     if (result !== 'accepted') return result;
     this.#appended.add(batch);
-    if (mayRunScript) this.scripts?.appended(batch);
+    if (mayRunScript) aroundScripts.appended(batch);
     return 'appended';
   }
 }

@@ -4,12 +4,13 @@ import type { Host } from '../cluster/host.ts';
 import { peerMessage } from '../messages/catalog.ts';
 import type { FlowControl } from '../disk/flow-control.ts';
 import { LeaderIntake } from './leader-intake.ts';
-import type { IntakeResult, LeaderClock, ScriptHooks } from './leader-intake.ts';
+import type { IntakeHooks, IntakeResult, LeaderClock } from './leader-intake.ts';
 
 /** Delay before trying again when the leader rejected a batch or could not be reached. */
 export const retryMs = 20;
 
-export interface LeaderLinkHost extends Host<'stateMachine' | 'consensus' | 'peers' | 'logger'> {
+export interface LeaderLinkHost
+  extends Host<'stateMachine' | 'consensus' | 'peers' | 'logger'>, Omit<IntakeHooks, 'admits'> {
   readonly clocks: LeaderClock;
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
@@ -27,21 +28,15 @@ export class LeaderLink {
 
   constructor(host: LeaderLinkHost) {
     this.#host = host;
-    this.#intake = new LeaderIntake(host.clocks, host.random, host.stateMachine.origins);
-    this.#intake.admits = (batch) => {
-      // The log forgets a removed member, so such a batch could run for the second time.
-      if (opensSequence(batch) && !host.consensus.hasMember(String(batch.node))) return false;
-      return host.flow.admits(batch.node);
-    };
-  }
-
-  /** Sets what may append an entry ahead of each batch, while this node leads. */
-  beforeAppend(listener: () => void): void {
-    this.#intake.beforeAppend = listener;
-  }
-
-  aroundScripts(hooks: ScriptHooks): void {
-    this.#intake.scripts = hooks;
+    this.#intake = new LeaderIntake(host.clocks, host.random, host.stateMachine.origins, {
+      admits: (batch) => {
+        // The log forgets a removed member, so such a batch could run for the second time.
+        if (opensSequence(batch) && !host.consensus.hasMember(String(batch.node))) return false;
+        return host.flow.admits(batch.node);
+      },
+      beforeAppend: host.beforeAppend,
+      aroundScripts: host.aroundScripts,
+    });
   }
 
   /** There is a new leader, or none is known. */

@@ -1,4 +1,5 @@
-import type { ColdReads } from '../disk/cold-reads.ts';
+import type { Keyspace } from '@kiwi/keyspace';
+import { ColdReads } from '../disk/cold-reads.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
 import type { Operation } from '../operations/operation.ts';
 import type { Turn } from '../turn.ts';
@@ -15,10 +16,9 @@ export class PostponedReads {
   readonly #turn: Turn;
   readonly #resumed = new Set<CoordinatorClient>();
 
-  constructor(cold: ColdReads, turn: Turn) {
+  constructor(keyspace: Keyspace, turn: Turn) {
     this.#turn = turn;
-    this.#cold = cold;
-    this.#cold.onLoaded = (client) => this.resume(client);
+    this.#cold = new ColdReads(keyspace, (client) => this.resume(client));
   }
 
   get hasResumed(): boolean {

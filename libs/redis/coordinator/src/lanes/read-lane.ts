@@ -1,6 +1,6 @@
+import type { Keyspace } from '@kiwi/keyspace';
 import type { Reader } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
-import type { ColdReads } from '../disk/cold-reads.ts';
 import type { AnsweredClients } from '../operations/answered-clients.ts';
 import { ReadBatch } from '../operations/batch.ts';
 import type { WriteBatch } from '../operations/batch.ts';
@@ -21,10 +21,17 @@ const earlyBytesMin = 4096;
 export interface ReadLaneHost extends Host<'clock' | 'stateMachine' | 'consensus' | 'turn'> {
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
-  readonly cold: ColdReads;
+  readonly keyspace: Keyspace;
   readonly runner: OperationRunner;
   readonly answered: AnsweredClients;
   readonly observer?: CoordinatorObserver;
+  /**
+   * It is called when a read has found a key whose expiry is not in the log yet. Requests an entry
+   * with this timestamp or a later one.
+   */
+  readonly onTickWanted: (timestampMinMs: number) => void;
+  /** It is called when a script that only reads takes long. */
+  readonly onLongRead: (operation: Operation) => void;
 }
 
 /**
@@ -34,13 +41,6 @@ export interface ReadLaneHost extends Host<'clock' | 'stateMachine' | 'consensus
  * so its position in the log is a valid read index for them.
  */
 export class ReadLane {
-  /**
-   * It is called when a read has found a key whose expiry is not in the log yet. Requests an entry
-   * with this timestamp or a later one.
-   */
-  onTickWanted: (timestampMinMs: number) => void = () => undefined;
-  /** It is called when a script that only reads takes long. */
-  onLongRead: (operation: Operation) => void = () => undefined;
   readonly postponed: PostponedReads;
   readonly #host: ReadLaneHost;
   readonly #executor: Reader;
@@ -62,7 +62,7 @@ export class ReadLane {
 
   constructor(host: ReadLaneHost) {
     this.#host = host;
-    this.postponed = new PostponedReads(host.cold, host.turn);
+    this.postponed = new PostponedReads(host.keyspace, host.turn);
     this.#executor = host.stateMachine.executor;
   }
 
@@ -205,7 +205,7 @@ export class ReadLane {
         executor.takeBack(operation.client.reply);
         operation.client.pending++;
         batch.needsTick = true;
-        this.onTickWanted(executor.nowMs);
+        this.#host.onTickWanted(executor.nowMs);
         return false;
       }
       const { client } = operation;
@@ -217,7 +217,7 @@ export class ReadLane {
   #runOne(operation: Operation): void {
     if (this.#host.runner.run(operation, false)) return;
     this.#executor.forgetRead();
-    this.onLongRead(operation);
+    this.#host.onLongRead(operation);
   }
 
   #ask(id: number, again = false): void {

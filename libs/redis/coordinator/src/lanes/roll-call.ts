@@ -36,6 +36,8 @@ export interface RollCallHost extends Host<
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly clocks: Clocks;
+  /** Finds a process that forwards waiting commands to this node. */
+  readonly forwarderOf: (id: number) => Forwarder | null;
 }
 
 /** The questions for one batch. */
@@ -50,8 +52,6 @@ interface Call {
 }
 
 export class RollCall {
-  /** Finds a process that forwards waiting commands to this node. */
-  forwarderOf: (id: number) => Forwarder | null = () => null;
   readonly #host: RollCallHost;
   readonly #calls = new Map<number, Call>();
   /** Until when each late home is not waited for, in monotonic ms. */
@@ -130,7 +130,7 @@ export class RollCall {
     const isFit = consensus.leader !== null && consensus.suspension === null;
     if (!isFit || name !== homeName({ ...run, forwarder })) return answer(false);
     if (forwarder === 0) return answer(true);
-    const process = this.forwarderOf(forwarder);
+    const process = this.#host.forwarderOf(forwarder);
     if (process === null) answer(false);
     else process.probe(() => answer(true));
   }

@@ -3,7 +3,6 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import type { OpenBatches } from '../batching/open-batches.ts';
 import type { Host } from '../cluster/host.ts';
 import type { ReadLane } from '../lanes/read-lane.ts';
-import type { CoordinatorClient } from '../operations/client.ts';
 import type { OperationRunner } from '../operations/operation-runner.ts';
 import type { Operation } from '../operations/operation.ts';
 
@@ -14,6 +13,8 @@ export interface LongReadsHost extends Host<'stateMachine' | 'consensus'> {
   readonly reads: ReadLane;
   readonly openBatches: OpenBatches;
   readonly runner: OperationRunner;
+  /** Submits a read as a logged command. */
+  readonly write: (command: DataCommand, operation: Operation, frame: Buffer) => void;
 }
 
 /**
@@ -21,18 +22,10 @@ export interface LongReadsHost extends Host<'stateMachine' | 'consensus'> {
  * killed. A read has changed nothing, so the script simply begins again.
  */
 export class LongReads {
-  /** Submits a logged command. */
-  write: (
-    client: CoordinatorClient,
-    command: DataCommand,
-    operation: Operation,
-    frame: Buffer,
-  ) => void = () => undefined;
   readonly #host: LongReadsHost;
 
   constructor(host: LongReadsHost) {
     this.#host = host;
-    host.reads.onLongRead = (operation) => this.#move(operation);
   }
 
   /** Whether the running read could be moved. Later writes of its client must not overtake it. */
@@ -44,12 +37,12 @@ export class LongReads {
   }
 
   /** Moves a read that has paused, and everything that its client has submitted since. */
-  #move(operation: Operation): void {
-    const { reads, openBatches, stateMachine } = this.#host;
+  move(operation: Operation): void {
+    const { reads, openBatches, stateMachine, write } = this.#host;
     const { client, args } = operation;
     const later = [...reads.takeLater(client), ...openBatches.takeReads(client)];
     client.pending -= 1 + later.length;
-    this.write(client, stateMachine.commands.commandOf(args), operation, encodeCommand(args));
+    write(stateMachine.commands.commandOf(args), operation, encodeCommand(args));
     for (const one of later) openBatches.addUnlogged(one);
   }
 }

@@ -34,7 +34,7 @@ import { peerMessage } from '../messages/catalog.ts';
 import type { WriteLane } from '../lanes/write-lane.ts';
 
 export interface LongScriptsHost extends Host<
-  'clock' | 'stateMachine' | 'consensus' | 'peers' | 'turn'
+  'clock' | 'stateMachine' | 'consensus' | 'peers' | 'server' | 'turn'
 > {
   /** The leader's clock. */
   readonly clocks: Pick<Clocks, 'now' | 'pace'>;
@@ -61,8 +61,6 @@ export class LongScripts {
   #running: RunningScript | null = null;
   #sinceMs = 0;
   #kills: Kill[] = [];
-  /** After this many ms of a script, other clients are told that the server is busy. 0: never. */
-  busyAfterMs: () => number = () => 0;
 
   constructor(host: LongScriptsHost) {
     this.#host = host;
@@ -84,7 +82,7 @@ export class LongScripts {
   /** The error that other clients get while a script runs for long, or null. */
   get busyError(): string | null {
     if (this.#running === null) return null;
-    const afterMs = this.busyAfterMs();
+    const afterMs = this.#host.server().busyAfterMs;
     return afterMs > 0 && this.runningMs >= afterMs ? busyErrorOf(this.#running) : null;
   }
 

@@ -10,7 +10,6 @@ import type {
   LogFeature,
   StoredSubscribers,
   SubscriberCount,
-  SubscriberCounts,
   SubscriptionKind,
 } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
@@ -21,7 +20,7 @@ const entryBytesMax = 256 * 1024;
 const recountMs = 10_000;
 
 export interface SubscriberLoggingHost extends Host<
-  'clock' | 'stateMachine' | 'consensus' | 'logger'
+  'clock' | 'stateMachine' | 'consensus' | 'server' | 'logger'
 > {
   /** The leader's clock. */
   readonly clocks: { now(): number };
@@ -34,8 +33,6 @@ export interface SubscriberLoggingHost extends Host<
  * run a script, so SUBSCRIBE needs no sync, and costs nothing where no scripts run.
  */
 export class SubscriberLogging {
-  /** The subscribers as this node knows them. */
-  source: SubscriberCounts = { count: () => 0, names: () => [] };
   readonly #host: SubscriberLoggingHost;
   readonly #changed = byKind(() => new NameSet());
   /** While it is false, changes are ignored, and the next script needs all names again. */
@@ -94,7 +91,7 @@ export class SubscriberLogging {
     if (this.#logged === 'tooMany' && clock.now() < this.#recountAtMs) return true;
     let bytes = 0;
     for (const kind of subscriptionKinds) {
-      for (const name of this.source.names(kind)) {
+      for (const name of this.#host.server().subscribers.names(kind)) {
         bytes += loggedNameBytes(name);
         if (bytes > subscriberLimits.loggedBytes) return this.#logTooMany();
       }
@@ -103,7 +100,7 @@ export class SubscriberLogging {
     this.#isTracking = true;
     this.#bytesLeft = Math.min(1.5 * bytes, subscriberLimits.loggedBytes) + entryBytesMax;
     for (const kind of subscriptionKinds) {
-      for (const name of this.source.names(kind)) this.changed(kind, name);
+      for (const name of this.#host.server().subscribers.names(kind)) this.changed(kind, name);
     }
     return true;
   }
@@ -136,7 +133,7 @@ export class SubscriberLogging {
     let bytes = 0;
     for (const kind of subscriptionKinds) {
       for (const name of this.#changed[kind]) {
-        counts.push([kind, name, this.source.count(kind, name)]);
+        counts.push([kind, name, this.#host.server().subscribers.count(kind, name)]);
         bytes += loggedNameBytes(name);
         if (bytes > entryBytesMax) return counts;
       }

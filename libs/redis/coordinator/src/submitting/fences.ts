@@ -1,3 +1,4 @@
+import { hook } from '@kiwi/kernel';
 import { fenceGap } from '@kiwi/state-machine';
 import type { Fence, Incarnation, StateView } from '@kiwi/state-machine';
 import type { WriteLane } from '../lanes/write-lane.ts';
@@ -28,8 +29,8 @@ export interface FencesHost {
  * that have timed out.
  */
 export class Fences {
-  /** It is called inside `apply` when proxies have been fenced. They must read no more commands. */
-  onFenced: () => void = () => undefined;
+  /** Proxies have been fenced inside `apply`. They must read no more commands. */
+  readonly onFenced = hook();
   readonly #host: FencesHost;
   readonly #proxies = new WeakMap<CoordinatorClient, number>();
   readonly #fenced = new Set<number>();
@@ -89,7 +90,7 @@ export class Fences {
 
   #sendAnew(): void {
     this.#host.writes.continueAfter(this.#lastApplied, (batch) => this.#removeFenced(batch));
-    this.onFenced();
+    this.onFenced.emit();
   }
 
   #removeFenced(batch: WriteBatch): void {

@@ -5,6 +5,7 @@ import type { Clock, LogWrite, NodeId, Transport } from '@kiwi/raft-core';
 import { logFeatures } from '@kiwi/state-machine';
 import type { PeerChannel } from '../cluster/peer-channel.ts';
 import type { CoordinatorLimits } from '../coordinator-options.ts';
+import { noServer } from '../cluster/server-facts.ts';
 import { Coordinator } from '../coordinator.ts';
 import { TestClient, table } from './test-client.ts';
 import { VirtualClock } from './virtual-clock.ts';
@@ -108,6 +109,8 @@ export class MemoryCluster {
    * with several nodes the clocks run, because the nodes compare them.
    */
   readonly wallClocks: number[] = [];
+  /** Nodes that know that their data are wrong. */
+  readonly abstaining = new Set<NodeId>();
   /** Nodes of the previous release. */
   readonly earlierReleases = new Set<NodeId>();
   /** Nodes that hold the new features until the upgrade is finalized. */
@@ -152,6 +155,8 @@ export class MemoryCluster {
         keyspace,
         commands: table,
         peers: cluster.peers.channel(id),
+        server: () => noServer,
+        abstains: () => cluster.abstaining.has(id),
         logFeaturesOf: (member) =>
           [cluster.earlierReleases, cluster.unheard, cluster.holding].some((set) => set.has(member))
             ? []

@@ -84,7 +84,6 @@ export class ServerMemory {
     );
     accounts.tracking.measureWith(() => tracking.keyBytes);
     accounts.transactions.measureWith(() => held.transactions);
-    tracking.isTooLarge = () => accounts.tracking.remaining() < 0;
     const { scripts } = state;
     if (scripts === null) return;
     // The images of function libraries are outside the heap.

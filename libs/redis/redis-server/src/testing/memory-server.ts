@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { CommandTable, dataCommands } from '@kiwi/commands';
-import { Coordinator, noPeers } from '@kiwi/coordinator';
+import { Coordinator, noPeers, noServer } from '@kiwi/coordinator';
 import type { CoordinatorOptions } from '@kiwi/coordinator';
 import { silentLogger } from '@kiwi/kernel';
 import { inMemory, Keyspace } from '@kiwi/keyspace';
@@ -96,6 +96,7 @@ export class MemoryServer {
       shard: options.shards ?? null,
       commands: () => redis.context.commands.table,
     });
+    let server = noServer;
     const coordinator = new Coordinator({
       limits: options.limits ?? {},
       node: Number(id),
@@ -104,6 +105,8 @@ export class MemoryServer {
       commands: new CommandTable([...dataCommands, ...scripts.commands]),
       scripts,
       peers,
+      server: () => server,
+      abstains: () => false,
       logFeaturesOf: () => logFeatures,
       clock,
       wallClock: clock.wallClock,
@@ -141,6 +144,7 @@ export class MemoryServer {
         },
       }),
     });
+    server = redis.facts;
     redis.start();
     const listener = createServer({ allowHalfOpen: true }, (socket) =>
       redis.attach(socket, null, options.portKind),

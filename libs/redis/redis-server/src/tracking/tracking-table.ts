@@ -84,6 +84,7 @@ export class TrackingTable implements KeyObserver {
   readonly #keyspace: Keyspace;
   readonly #settings: Pick<ServerSettings, 'trackingTableKeysMax'>;
   readonly #soon: (task: () => void) => void;
+  readonly #isTooLarge: () => boolean;
   readonly #active = new Set<Reader>();
   /**
    * The readers of each key, ordered by the first read. Connections that have stopped tracking are
@@ -99,21 +100,22 @@ export class TrackingTable implements KeyObserver {
   #isBroadcastDue = false;
   #keyBytes = 0;
   #prefixBytes = 0;
-  /** Whether the keys take more memory than they may. */
-  isTooLarge: () => boolean = () => false;
 
   /**
    * @param soon runs a task after the current one and before any connection is read, because a
    *   broadcast must not arrive after the reply to a later command
+   * @param isTooLarge whether the keys take more memory than they may
    */
   constructor(
     keyspace: Keyspace,
     settings: Pick<ServerSettings, 'trackingTableKeysMax'>,
     soon: (task: () => void) => void,
+    isTooLarge: () => boolean,
   ) {
     this.#keyspace = keyspace;
     this.#settings = settings;
     this.#soon = soon;
+    this.#isTooLarge = isTooLarge;
   }
 
   /** The number of connections that use tracking. */
@@ -189,7 +191,7 @@ export class TrackingTable implements KeyObserver {
   evict(): void {
     const limit = Math.min(this.#settings.trackingTableKeysMax || keysMax, keysMax);
     const isOver = () =>
-      this.#readers.size > limit || (this.#readers.size > 0 && this.isTooLarge());
+      this.#readers.size > limit || (this.#readers.size > 0 && this.#isTooLarge());
     if (!isOver()) return;
     if (this.#readers.size - limit > evictedKeysMax) {
       this.invalidateAll();

@@ -42,8 +42,8 @@ export const impatientMutants: readonly Mutant[] = [
     name: 'impatient-write-kept',
     mistake: 'A write of a client that has left goes to the next leader.',
     scenario: impatient.abandonedWrite,
-    file: 'libs/redis/coordinator/src/coordinator.ts',
-    find: 'if (consensus.leader === null) withdrawAbandoned(this.#components);',
+    file: 'libs/redis/coordinator/src/leader-changes.ts',
+    find: 'if (consensus.leader === null) withdrawAbandoned(components);',
     replace: '',
   },
   {

@@ -160,7 +160,7 @@ export const messageMutants: readonly Mutant[] = [
     mistake: 'A subscriber stays connected through a full sync.',
     scenario: messages.skippedMessages,
     file: `${server}/create-server-context.ts`,
-    find: 'coordinator.onStateReplaced = () => pubsub.missed();',
+    find: 'coordinator.onStateReplaced(() => pubsub.missed());',
     replace: '',
   },
   {

@@ -6,7 +6,6 @@ const features = 'libs/redis/coordinator/src/cluster/log-features.ts';
 const intake = 'libs/redis/coordinator/src/lanes/leader-intake.ts';
 const timeOuts = 'libs/redis/coordinator/src/blocking/time-outs.ts';
 const batches = 'libs/redis/coordinator/src/batching/open-batches.ts';
-const coordinator = 'libs/redis/coordinator/src/coordinator.ts';
 const reads = 'libs/redis/coordinator/src/lanes/read-lane.ts';
 
 /** Mistakes of sessions, and of batches that a node sends again. */
@@ -87,7 +86,7 @@ export const sessionMutants: readonly Mutant[] = [
     name: 'write-overtakes-read',
     mistake: 'A batch does not answer the reads before it first.',
     scenario: writes.readBeforeWrite,
-    file: coordinator,
+    file: 'libs/redis/coordinator/src/own-batches.ts',
     find: 'reads.runBefore(batch.readsBefore);',
     replace: '',
   },

@@ -36,7 +36,7 @@ export class Member {
   serialsFrom = 0;
   quirk: Quirk | null = null;
   /** The program that uses the replica. */
-  onReady: () => void = () => undefined;
+  readonly onReady: () => void;
   /** The event loop of its last process. */
   loop: EventLoop;
   readonly #stage: ReplicaStage;
@@ -44,8 +44,9 @@ export class Member {
   #isWanted = false;
   #starts = 0;
 
-  constructor(stage: ReplicaStage, name: string, host: string) {
+  constructor(stage: ReplicaStage, name: string, host: string, onReady: () => void) {
     this.#stage = stage;
+    this.onReady = onReady;
     this.name = name;
     this.host = host;
     this.clock = new MachineClock(stage.scheduler);

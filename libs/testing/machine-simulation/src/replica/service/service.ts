@@ -88,10 +88,10 @@ export class Service implements ReplicaStage {
 
   /** Returns a member with an empty disk, which has not started. */
   add(): Member {
-    const member = new Member(this, `m${this.#all.length + 1}`, this.newHost());
+    const name = `m${this.#all.length + 1}`;
+    const member: Member = new Member(this, name, this.newHost(), () => this.onReady?.(member));
     member.version = this.members[0]?.version ?? 1;
     member.expected = this.members[0]?.expected ?? null;
-    member.onReady = () => this.onReady?.(member);
     this.#all.push(member);
     this.members = [...this.members, member];
     return member;

@@ -6,7 +6,7 @@ import type { MergedSettings } from './merged-settings.ts';
 const secret = 'cluster.secret';
 const file = 'cluster.secret_file';
 
-/** Ends the error of a member that lacks the secret. */
+/** Ends each error that a missing secret causes. A reply has its lines in one. */
 export const secretAdvice = [
   'Without a cluster secret, another program could pose as a member. Create one:',
   '  (umask 077; openssl rand -hex 32 > kiwi.secret)',

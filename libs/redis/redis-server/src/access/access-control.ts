@@ -1,5 +1,6 @@
 import { AccessCheck, commandRuleCheck } from '@kiwi/access-control';
 import type { CommandRuleCheck, User } from '@kiwi/access-control';
+import { secretAdvice } from '@kiwi/cluster-config';
 import type { CommandTable } from '@kiwi/commands';
 import type { ProcessView } from '../environment/process-view.ts';
 import { isForeignName } from '../refused-commands.ts';
@@ -96,10 +97,10 @@ export class AccessControl {
   }
 }
 
-const secretNeeded =
-  'ERR This cluster has no cluster secret, so a password would not protect it: anybody could pose ' +
-  'as a member. Create a secret with "openssl rand -hex 32", and restart all members with it in ' +
-  'KIWI_CLUSTER_SECRET or cluster.secret_file';
+const secretNeeded = [
+  'ERR A password would not protect this cluster.',
+  ...secretAdvice.map((line) => line.trim()),
+].join(' ');
 
 const loopback = /^(?:(?:::ffff:)?127\.\d+\.\d+\.\d+|::1)$/i;
 

@@ -48,7 +48,10 @@ export async function assembleTransport(
     randomBytes: world.random.bytes,
     credentials,
     clusterId: clusterId.id,
-    secrets: (dialer) => ({ ...secrets.current, isRequired: !olderPeers.excuses(dialer) }),
+    secrets: (unprovenDialer) => {
+      if (unprovenDialer !== undefined) olderPeers.dialedWithoutProof(unprovenDialer);
+      return { ...secrets.current, isRequired: !olderPeers.excuses(unprovenDialer) };
+    },
     // A standalone node has no secret to tell members by.
     accepts: (peer) =>
       cluster.enabled && listensTo(peer) && shard?.listensTo(Number(peer)) !== false,

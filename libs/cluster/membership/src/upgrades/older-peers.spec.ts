@@ -69,6 +69,7 @@ it('a dialer may lack the secret only once a member has answered without it', as
   expect([peers.excuses(undefined), peers.excuses('3')]).toEqual([true, false]);
   await meet('2', true, '1.4');
   expect(peers.excuses('3')).toBe(true);
+  peers.dialedWithoutProof('3');
   // They have restarted with the secret, and their new announcements are still on their way.
   await meet('2', false, '1.4');
   await meet('3', false, '1.4');

@@ -72,11 +72,12 @@ export class OlderPeers {
    * first have answered without it at its own address.
    */
   excuses(dialer: NodeId | undefined): boolean {
-    if (!this.mayLackSecret) return false;
-    if (dialer === undefined) return true;
-    if (this.#state !== 'without-secret') return false;
-    this.#unproven.add(dialer);
-    return true;
+    return this.mayLackSecret && (dialer === undefined || this.#state === 'without-secret');
+  }
+
+  /** A peer has dialed without the secret. If it gets in, its announcements prove nothing. */
+  dialedWithoutProof(dialer: NodeId): void {
+    if (this.excuses(dialer)) this.#unproven.add(dialer);
   }
 
   /** Whether a member's connection may do without TLS. If so, the switch closes it. */

@@ -2,8 +2,6 @@ import type { Barrier } from './input-gate.ts';
 import type { Services } from './server-context.ts';
 
 const lookMs = 5;
-/** Common clients give up after five seconds, and send the write again. */
-const waitMsMax = 4_000;
 /** The leader checks its memory ten times a second, and its verdict must reach this node. */
 const verdictMs = 250;
 /** On a node that is really full, some key may expire at any time. Its refusals must stay quick. */
@@ -29,13 +27,15 @@ export class ExpiryWait {
     const isVerdictOld = Math.abs(arrivalMs - keyspace.clock.lastExpiryMs) < verdictMs;
     const mayGainMemory = isVerdictOld || expiry.hasExpiredBy(arrivalMs);
     if (!mayGainMemory || !lacksMemory()) return false;
+    // Later, the client may have given up, and would send the write again.
+    const latestMs = startMs + coordinator.requestTimeoutMs;
     let untilMs = startMs + verdictMs;
     const look = (): void => {
       if (writer.gate.barrier !== 'expiry') return;
       if (!lacksMemory()) return writer.resume();
       const nowMs = clock.now();
       if (expiry.hasExpiredBy(arrivalMs)) untilMs = nowMs + verdictMs;
-      if (nowMs < Math.min(untilMs, startMs + waitMsMax)) return void clock.schedule(lookMs, look);
+      if (nowMs < Math.min(untilMs, latestMs)) return void clock.schedule(lookMs, look);
       this.#quickUntilMs = nowMs + quickRefusalsMs;
       writer.resume();
     };

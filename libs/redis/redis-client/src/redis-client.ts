@@ -64,6 +64,10 @@ export class RedisClient {
     this.#socket.destroy();
   }
 
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
   #send(args: readonly string[]): Promise<RawReply> {
     if (this.#failure !== null) return Promise.reject(this.#failure);
     if (this.#socket.writableCorked === 0) {

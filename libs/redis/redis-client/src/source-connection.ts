@@ -114,4 +114,8 @@ export class SourceConnection {
   close(reason?: Error): void {
     this.#socket.destroy(reason);
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }

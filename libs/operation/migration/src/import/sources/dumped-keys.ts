@@ -7,8 +7,6 @@ import type { ImportRecord, Omission } from './import-source.ts';
 
 export const keysPerBatch = 500;
 const forbidden = 'the user of the source may not read it';
-/** Only the pattern `*` is likely to allow this key. */
-const probedKey = '\x01kiwi-import-probe\x01';
 
 /** The number of keys by database. */
 export async function databaseSizes(redis: RedisClient): Promise<ReadonlyMap<number, number>> {
@@ -49,17 +47,16 @@ async function readKey(redis: RedisClient, database: number, key: string): Promi
 }
 
 /**
- * Call it if SCAN has listed fewer keys than the selected database had. They may have expired, but
- * if the source is Kiwi, it may also hide them from its user.
+ * Kiwi's SCAN lists only the keys that its user may access, and INFO says whether that is so in the
+ * selected database. The number of keys proves nothing, because they come and go during a scan.
  */
 export async function hiddenKeys(
   redis: RedisClient,
   database: number,
 ): Promise<readonly Omission[]> {
-  if (!/^kiwi_version:/m.test(await redis.info('server'))) return [];
-  const { kind } = await readKey(redis, database, probedKey);
-  if (kind !== 'omission') return [];
-  return [{ kind, reason: forbidden, name: `the keys of database ${database} that SCAN hides` }];
+  if (!/^kiwi_hides_keys:1/m.test(await redis.info('server'))) return [];
+  const name = `the keys of database ${database} that SCAN hides`;
+  return [{ kind: 'omission', reason: forbidden, name }];
 }
 
 export async function readFunctions(redis: RedisClient): Promise<readonly ImportRecord[]> {

@@ -41,12 +41,11 @@ async function* batchesOf(
   sizes: ReadonlyMap<number, number>,
   onKeys: (count: number) => void,
 ): AsyncGenerator<readonly ImportRecord[], void, undefined> {
-  for (const [database, size] of sizes) {
+  for (const database of sizes.keys()) {
     await redis.call('SELECT', String(database));
     // SCAN can return a key twice.
     let known = new NameSet();
     let cursor = '0';
-    let listed = 0;
     do {
       const step = await scan(redis, cursor);
       cursor = step.cursor;
@@ -55,9 +54,8 @@ async function* batchesOf(
       // A key may have been deleted since the scan.
       yield (await readKeys(redis, database, keys)).filter(({ kind }) => kind !== 'deletion');
       onKeys(keys.length);
-      listed += keys.length;
     } while (cursor !== '0');
-    if (listed < size) yield await hiddenKeys(redis, database);
+    yield await hiddenKeys(redis, database);
   }
 }
 

@@ -1,3 +1,4 @@
+import { permittedPatternsOf } from '@kiwi/access-control';
 import { NameSet } from '@kiwi/datatypes';
 import { announcementOf } from '../../compatibility.ts';
 import type { Client } from '../../session/client.ts';
@@ -12,10 +13,13 @@ export function serverFields(
   {
     mode,
     portKind,
+    access,
+    db,
   }: Client<'clock' | 'extension' | 'node' | 'process' | 'settings' | 'shards' | 'statistics'>,
 ): SectionFields {
   const { settings, node, process } = context;
   const uptimeS = Math.floor((context.clock.wallClock() - context.statistics.startedMs) / 1000);
+  const hidesKeys = (permittedPatternsOf(access.user)?.(db) ?? null) !== null;
   return [
     {
       redis_version: announcementOf(context).version,
@@ -39,6 +43,7 @@ export function serverFields(
       executable: process.executable,
       config_file: settings.configFile,
       io_threads_active: Number(context.statistics.ioThreads.count > 0),
+      ...(hidesKeys && { kiwi_hides_keys: 1 }),
     },
   ];
 }

@@ -166,7 +166,7 @@ export class UpstreamReader {
   }
 
   async #askForIndexes(endpoint: Endpoint): Promise<readonly EncodedFrame[]> {
-    const connection = await SourceConnection.open(this.#options, endpoint, this.#signal);
+    using connection = await SourceConnection.open(this.#options, endpoint, this.#signal);
     try {
       await logInAsReplica(connection, this.#options.settings);
       const asked = await this.#indexes.ask((...args) => connection.call(...args));
@@ -175,8 +175,6 @@ export class UpstreamReader {
     } catch (error) {
       // Each new full sync costs the Redis a fork.
       throw error instanceof UnfinishedUpgrade ? new PermanentError(error.message) : error;
-    } finally {
-      connection.close();
     }
   }
 

@@ -34,32 +34,28 @@ const onlyOneShard =
 /** Writes all data of a running Kiwi to an RDB file. The file appears when it is complete. */
 export async function exportData(options: ExportOptions): Promise<ExportResult> {
   const { source, file, hasWholeStreams = false } = options;
-  const client = await RedisClient.connect(source);
+  using client = await RedisClient.connect(source);
   let stoppedBy: string | null = null;
   void options.stopSignal?.().then((reason) => (stoppedBy = reason));
   const onKeys = (keys: number): void => {
     options.onProgress?.(keys);
     if (stoppedBy !== null) throw operationError(`Stopped by ${stoppedBy}. No file was written.`);
   };
+  const raft = await client.info('raft');
+  const hasShards = raft.includes('raft_num_shards:');
+  if (hasShards && !hasWholeStreams) return await downloadRdb(source, file, onKeys);
+  if (hasShards && !(/^raft_num_shards:1\b/m.test(raft) && /^raft_shard:0\b/m.test(raft))) {
+    throw operationError(onlyOneShard);
+  }
+  const { checkpoint, remove } = await copyCheckpoint(await saveCheckpoint(client, options));
   try {
-    const raft = await client.info('raft');
-    const hasShards = raft.includes('raft_num_shards:');
-    if (hasShards && !hasWholeStreams) return await downloadRdb(source, file, onKeys);
-    if (hasShards && !(/^raft_num_shards:1\b/m.test(raft) && /^raft_shard:0\b/m.test(raft))) {
-      throw operationError(onlyOneShard);
-    }
-    const { checkpoint, remove } = await copyCheckpoint(await saveCheckpoint(client, options));
-    try {
-      const { slots = null } = checkpoint.current
-        ? decodeCheckpointMeta(checkpoint.current.meta)
-        : {};
-      if (slots !== null && slots.count > 1) throw operationError(onlyOneShard);
-      return await writeRdbFile(checkpoint, file, onKeys, undefined, hasWholeStreams);
-    } finally {
-      await remove();
-    }
+    const { slots = null } = checkpoint.current
+      ? decodeCheckpointMeta(checkpoint.current.meta)
+      : {};
+    if (slots !== null && slots.count > 1) throw operationError(onlyOneShard);
+    return await writeRdbFile(checkpoint, file, onKeys, undefined, hasWholeStreams);
   } finally {
-    client.close();
+    await remove();
   }
 }
 

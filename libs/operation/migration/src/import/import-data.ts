@@ -59,21 +59,16 @@ export class IncompleteImportError extends KiwiError {
  */
 export async function importData(options: ImportOptions): Promise<ImportSummary> {
   const { resumeAt, target } = options;
-  const whole = await open(options);
-  let connection: LineConnection | undefined;
-  try {
-    const source = resumeAt === undefined ? whole : resumedSource(whole, String(resumeAt));
-    connection = await LineConnection.connect(target);
-    // Shards in mode `redirect` need it. Every other server may refuse it.
-    await connection.ask('CLUSTER', 'FORWARD');
-    const summary = await load(source, connection, options);
-    const advice = await discoveryAdvice(options.source, target);
-    if (advice !== null) summary.notes.add(advice);
-    return summary;
-  } finally {
-    connection?.close();
-    whole.close?.();
-  }
+  using opened = new DisposableStack();
+  const whole = opened.adopt(await open(options), (one) => one.close?.());
+  const source = resumeAt === undefined ? whole : resumedSource(whole, String(resumeAt));
+  const connection = opened.adopt(await LineConnection.connect(target), (one) => one.close());
+  // Shards in mode `redirect` need it. Every other server may refuse it.
+  await connection.ask('CLUSTER', 'FORWARD');
+  const summary = await load(source, connection, options);
+  const advice = await discoveryAdvice(options.source, target);
+  if (advice !== null) summary.notes.add(advice);
+  return summary;
 }
 
 function open(options: ImportOptions): Promise<ImportSource> {

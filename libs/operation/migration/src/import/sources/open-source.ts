@@ -31,12 +31,8 @@ export async function openSource(
 
 /** Whether a file begins with a command, or with the RDB preamble of an append-only file. */
 async function isLog(name: string): Promise<boolean> {
-  const file = await open(name);
-  try {
-    const { bytesRead, buffer } = await file.read(Buffer.alloc(256), 0, 256, 0);
-    const head = buffer.toString('latin1', 0, bytesRead);
-    return /^[*#]/.test(head) || head.includes('aof-preamble\xc0\x01');
-  } finally {
-    await file.close();
-  }
+  await using file = await open(name);
+  const { bytesRead, buffer } = await file.read(Buffer.alloc(256), 0, 256, 0);
+  const head = buffer.toString('latin1', 0, bytesRead);
+  return /^[*#]/.test(head) || head.includes('aof-preamble\xc0\x01');
 }

@@ -99,7 +99,7 @@ export class ShardCopies {
   }
 
   async #giveEverywhere(name: string): Promise<{ unsupported: number[] }> {
-    const kind = [...this.#attempts.keys()].find((one) => one.name === name);
+    const kind = this.#attempts.keys().find((one) => one.name === name);
     if (kind === undefined || this.#node.index > 0)
       throw new Error(`this process spreads no ${name}`);
     const failure = await reachReadPoint(this.#node.coordinator);

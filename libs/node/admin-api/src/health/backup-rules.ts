@@ -32,7 +32,7 @@ export function backupFindings(view: Members): readonly Finding[] {
   for (const { member, metrics } of writers) {
     if (!metrics?.has('kiwi_backup_copying')) continue;
     const checksum = metrics.get('kiwi_backup_keys_checksum') ?? 0;
-    byKeys.set(checksum, [...(byKeys.get(checksum) ?? []), member.node_id]);
+    byKeys.getOrInsert(checksum, []).push(member.node_id);
   }
   if (byKeys.size > 1) {
     const groups = Array.from(byKeys.values(), (ids) => ids.join(', ')).join(' against ');

@@ -14,7 +14,7 @@ export function settingsFindings({ differing, overridden }: SettingsReport): Fin
   const nodesByText = new Map<string, number[]>();
   for (const { node_id, parameter, value, configured } of overridden) {
     const text = `${parameter} is ${JSON.stringify(value)}, but configured as ${JSON.stringify(configured)}`;
-    nodesByText.set(text, [...(nodesByText.get(text) ?? []), node_id]);
+    nodesByText.getOrInsert(text, []).push(node_id);
   }
   return [
     ...differing.map(({ parameter, groups }) =>

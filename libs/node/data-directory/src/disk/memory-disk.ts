@@ -18,8 +18,7 @@ export function memoryDisk(): Disk {
     space: () => null,
     async logStorage(options: LogOptions): Promise<NodeLog> {
       const folder = tree.createFolder(options.directory);
-      const log = logs.get(folder) ?? new MemoryLog(options);
-      logs.set(folder, log);
+      const log = logs.getOrInsertComputed(folder, () => new MemoryLog(options));
       return log;
     },
   });

@@ -20,7 +20,7 @@ export class Reports {
   }
 
   get areSettled(): boolean {
-    return [...this.#records.values()].every(({ isSettled }) => isSettled);
+    return this.#records.values().every(({ isSettled }) => isSettled);
   }
 
   /** Asks for what is new. The reports arrive later. */

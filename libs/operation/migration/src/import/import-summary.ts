@@ -1,6 +1,6 @@
 import { describeLacking, storedIndexes } from '@kiwi/commands';
 import type { LackingData } from '@kiwi/commands';
-import { counted } from '@kiwi/kernel';
+import { counted, sumOf } from '@kiwi/kernel';
 
 /** The summary shows this many names for each reason. */
 const examplesMax = 100;
@@ -32,7 +32,7 @@ export class ImportSummary {
   readonly #leftOut = new Map<string, Skipped>();
 
   get skipped(): number {
-    return [...this.#skipped.values()].reduce((sum, { count }) => sum + count, 0);
+    return sumOf(this.#skipped.values(), ({ count }) => count);
   }
 
   skip(reason: string, name: string): void {
@@ -69,8 +69,7 @@ export class ImportSummary {
 }
 
 function count(reasons: Map<string, Skipped>, reason: string, name: string): void {
-  let skipped = reasons.get(reason);
-  if (skipped === undefined) reasons.set(reason, (skipped = { count: 0, examples: [] }));
+  const skipped = reasons.getOrInsert(reason, { count: 0, examples: [] });
   skipped.count++;
   const shownMax = reason === keyExists ? existingExamplesMax : examplesMax;
   if (skipped.examples.length < shownMax) skipped.examples.push(name);

@@ -38,8 +38,7 @@ export class Distance {
   answered(from: NodeId, askedMs: number): void {
     const nowMs = this.#host.clock.now();
     if (!(askedMs <= nowMs)) return;
-    const answers = this.#answers.get(from) ?? { lastMs: 0, lastQuickMs: -Infinity, slow: 0 };
-    this.#answers.set(from, answers);
+    const answers = this.#answers.getOrInsert(from, { lastMs: 0, lastQuickMs: -Infinity, slow: 0 });
     answers.lastMs = nowMs;
     if (nowMs - askedMs < farMs) answers.lastQuickMs = nowMs;
     answers.slow = nowMs - answers.lastQuickMs < nearForMs ? 0 : answers.slow + 1;

@@ -206,8 +206,11 @@ export class StateComparison {
     const members = this.#members;
     if (!members.includes(member)) return;
     const sinceMs = this.#host.clock.now();
-    const ballot = this.#ballots.get(question.id) ?? { question, sinceMs, answers: new Map() };
-    this.#ballots.set(question.id, ballot);
+    const ballot = this.#ballots.getOrInsert(question.id, {
+      question,
+      sinceMs,
+      answers: new Map(),
+    });
     ballot.answers.set(member, { step, history });
     const isComplete = members.every((id) => ballot.answers.has(id));
     // Members answer in order, so the ballots before a complete one get no more answers.

@@ -46,8 +46,7 @@ export class Fences {
 
   /** What another member must log to fence this proxy. Call it before the proxy writes. */
   fenceOf(client: CoordinatorClient): Fence {
-    const proxy = this.#proxies.get(client) ?? ++this.#lastProxy;
-    this.#proxies.set(client, proxy);
+    const proxy = this.#proxies.getOrInsertComputed(client, () => ++this.#lastProxy);
     return { ...this.#host.run, proxy };
   }
 

@@ -17,11 +17,7 @@ export function definitionOf(stored: StoredIndex): IndexDefinition {
   let definition = completed.get(stored);
   if (definition === undefined) {
     const synonyms = new Map<string, string[]>();
-    for (const [word, group] of stored.synonyms) {
-      const groups = synonyms.get(word);
-      if (groups === undefined) synonyms.set(word, [group]);
-      else groups.push(group);
-    }
+    for (const [word, group] of stored.synonyms) synonyms.getOrInsert(word, []).push(group);
     completed.set(stored, (definition = { ...schemaOf(stored), synonyms }));
   }
   return definition;

@@ -109,7 +109,7 @@ export class Arrivals {
     const route = { peer, incarnation, delivered: 0, end: position, gapTicks: 0 };
     // The first messages of a restarted peer are recent. Those of one that this member has never
     // heard may be older than any subscription, so they are not fetched.
-    if (![...routes.values()].some((one) => one.peer === peer)) this.#skip(route);
+    if (!routes.values().some((one) => one.peer === peer)) this.#skip(route);
     route.end = route.delivered;
     routes.set(name, route);
     if (routes.size > routesMax) routes.delete(routes.keys().next().value as string);

@@ -26,8 +26,7 @@ export class LatencyMonitor {
   note(event: LatencyEvent, ms: number): void {
     const rounded = Math.floor(ms);
     const atS = Math.floor(this.#wallClock() / 1000);
-    const history = this.#events.get(event) ?? { samples: [], maxMs: 0 };
-    this.#events.set(event, history);
+    const history = this.#events.getOrInsert(event, { samples: [], maxMs: 0 });
     history.maxMs = Math.max(history.maxMs, rounded);
     const { samples } = history;
     const last = samples.at(-1);

@@ -87,7 +87,7 @@ export function withTotals(
 ): string {
   const shards = new Map<number, Figures[]>();
   for (const { shard, figures } of [{ shard: ownShard, figures: own }, ...others]) {
-    if (figures !== null) shards.set(shard, [...(shards.get(shard) ?? []), figures]);
+    if (figures !== null) shards.getOrInsert(shard, []).push(figures);
   }
   const all = [...shards.values()].flat();
   // The other processes only forward, so their memory is not that of the data.
@@ -180,8 +180,7 @@ function summedLines(all: readonly Figures[], prefix: string): Map<string, Map<s
   for (const figures of all) {
     for (const [name, value] of figures) {
       if (!name.startsWith(prefix)) continue;
-      const sums = lines.get(name) ?? new Map<string, number>();
-      lines.set(name, sums);
+      const sums = lines.getOrInsert(name, new Map());
       for (const [part = '', number] of value.split(',').map((pair) => pair.split('='))) {
         const both = [sums.get(part) ?? 0, Number(number)];
         sums.set(part, part.endsWith('_max') ? Math.max(...both) : sumOf(both));

@@ -44,7 +44,7 @@ export class MemoryPressure {
   }
 
   get operations(): number {
-    return [...this.#writers.values()].reduce((sum, { operations }) => sum + operations, 0);
+    return this.#writers.values().reduce((sum, { operations }) => sum + operations, 0);
   }
 
   async run(): Promise<void> {

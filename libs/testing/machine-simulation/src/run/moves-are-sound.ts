@@ -109,8 +109,7 @@ export class MoveWatch {
       throw error;
     }
     const name = `move ${move.number} of shard ${move.from ?? shard?.index}`;
-    const first = this.#digests.get(name) ?? { digest, step };
-    this.#digests.set(name, first);
+    const first = this.#digests.getOrInsert(name, { digest, step });
     if (first.digest === digest) return;
     this.#fail(
       `in ${name}, the keys of ${slotsText([move])} differ between ${first.step} and ${step}`,

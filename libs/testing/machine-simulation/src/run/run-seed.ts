@@ -95,7 +95,7 @@ async function runWorkloads(seed: number, options: SeedOptions, observers: Stage
 
   const running = new Map<string, RunningWorkload>();
   const violation = await violationIn(stage, () => perform(stage, faults, workloads, running));
-  const operations = [...running.values()].reduce((sum, one) => sum + one.operations, 0);
+  const operations = running.values().reduce((sum, one) => sum + one.operations, 0);
   return { operations, virtualMs: stage.scheduler.now, violation };
 }
 

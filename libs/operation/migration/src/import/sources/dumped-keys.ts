@@ -12,7 +12,7 @@ const forbidden = 'the user of the source may not read it';
 export async function databaseSizes(redis: RedisClient): Promise<ReadonlyMap<number, number>> {
   const text = await redis.info('keyspace');
   return new Map(
-    [...text.matchAll(/^db(\d+):keys=(\d+)/gm)].map(([, db, keys]) => [Number(db), Number(keys)]),
+    text.matchAll(/^db(\d+):keys=(\d+)/gm).map(([, db, keys]) => [Number(db), Number(keys)]),
   );
 }
 

@@ -1,5 +1,5 @@
 import { NameSet } from '@kiwi/datatypes';
-import { operationError } from '@kiwi/kernel';
+import { operationError, sumOf } from '@kiwi/kernel';
 import { RedisClient } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { databaseSizes, hiddenKeys, keysPerBatch, readFunctions, readKeys } from './dumped-keys.ts';
@@ -27,7 +27,7 @@ export async function runningRedisSource(address: ServerAddress): Promise<Import
 /** The keys of a server, without its functions and indexes. */
 export async function scannedSource(redis: RedisClient): Promise<ImportSource> {
   const sizes = await databaseSizes(redis);
-  const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+  const total = sumOf(sizes.values());
   let seen = 0;
   return {
     batches: batchesOf(redis, sizes, (count) => (seen += count)),

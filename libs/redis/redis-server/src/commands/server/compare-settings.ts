@@ -44,8 +44,7 @@ export async function compareSettings({ sessions: { processes }, random }: Conte
     const groups = new Map<string, number[]>();
     for (const { process, response } of answers) {
       const { digest } = response.digests.find((one) => one.parameter === parameter) ?? {};
-      if (digest !== undefined)
-        groups.set(digest, [...(groups.get(digest) ?? []), process.machine]);
+      if (digest !== undefined) groups.getOrInsert(digest, []).push(process.machine);
     }
     return groups.size > 1 ? [{ parameter, groups: [...groups.values()] }] : [];
   });

@@ -114,9 +114,7 @@ export class Census {
 
   /** Calls back, in the order of these calls, when the peers know the present round. */
   whenKnown(known: () => void): void {
-    const waiting = this.#waiting.get(this.round);
-    if (waiting === undefined) this.#waiting.set(this.round, [known]);
-    else waiting.push(known);
+    this.#waiting.getOrInsert(this.round, []).push(known);
     this.#flushSoon();
   }
 

@@ -78,8 +78,7 @@ class Cache {
   }
 
   async #read(client: SimulatedClient, key: string): Promise<void> {
-    const entry = this.#entries.get(key) ?? {};
-    this.#entries.set(key, entry);
+    const entry = this.#entries.getOrInsert(key, {});
     const call = await client.send(['GET', key]);
     if (call.outcome.kind !== 'reply') return;
     entry.read ??= call;

@@ -40,7 +40,6 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
   });
 
   type Args = [name: string, ...args: (string | number | Buffer)[]];
-  const test = (name: string, body: () => Promise<void>) => it(name, body, 3 * longMs);
   const allow = (...rules: string[]) => redis.call('ACL', 'SETUSER', 'default', ...rules);
   const call = (...[name, ...args]: Args) => redis.call(name, key, ...args);
   const see = (text: string | RegExp) => page.getByText(text).first().waitFor();
@@ -61,7 +60,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
   }
 
   for (const rule of ['-@scripting', '-@transaction']) {
-    test(`keep another write, large numbers and the TTL of a document, with ${rule}`, async () => {
+    it(`keep another write, large numbers and the TTL of a document, with ${rule}`, async () => {
       await allow(rule);
       const json = (name: string, stock: number) =>
         `{"name":"${name}","stock":${stock},"id":18446744073709551615,"kg":1.0,"é":"\\r\\n"}`;
@@ -77,7 +76,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
       expect([await call('JSON.GET'), await call('PEXPIRETIME')]).toEqual([json('kiwi', 2), 4e12]);
     });
 
-    test(`remove one of several equal elements of a list, with ${rule}`, async () => {
+    it(`remove one of several equal elements of a list, with ${rule}`, async () => {
       await allow(rule);
       const binary = Buffer.from([0, 255, 34]);
       await open(['RPUSH', 'a', binary, 'a', 'a']);
@@ -92,7 +91,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     });
   }
 
-  test('keep another write, CRLF and the TTL of a string', async () => {
+  it('keep another write, CRLF and the TTL of a string', async () => {
     await open(['SET', 'é\r\nb', 'PXAT', 4e12]);
     expect(await box('Value').inputValue()).toBe('é\nb');
     await save('Value', 'é\nc', 'Saved.');
@@ -101,7 +100,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     expect([await call('GET'), await call('PEXPIRETIME')]).toEqual(['é\r\nc!', 4e12]);
   });
 
-  test('show and keep the TTL of a field, and compare only that field', async () => {
+  it('show and keep the TTL of a field, and compare only that field', async () => {
     await open(['HSET', 'a', 1, 'b', 1], ['HPEXPIREAT', 4e12, 'FIELDS', 1, 'a']);
     await seeRow(/^a 1 \d+\sd/);
     await press('Edit a');
@@ -129,7 +128,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     ['BF.ADD', 'a'],
   ];
   for (const creation of collections) {
-    test(`add to the key of ${creation[0]} only while it exists, and delete it by a script`, async () => {
+    it(`add to the key of ${creation[0]} only while it exists, and delete it by a script`, async () => {
       const add = creation[0] === 'BF.ADD' ? 'Add an item' : 'Add';
       await open(creation);
       await press(add);
@@ -151,7 +150,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     });
   }
 
-  test('neither replace nor remove a score that the user has not seen', async () => {
+  it('neither replace nor remove a score that the user has not seen', async () => {
     await open(['ZADD', 0.1, 'a']);
     await press('Edit a');
     await save('Score', '1e30', 'Saved.');
@@ -170,7 +169,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     await see('This key does not exist');
   });
 
-  test('refuse a TTL that would delete the key, or replace an unseen one', async () => {
+  it('refuse a TTL that would delete the key, or replace an unseen one', async () => {
     await open(['SET', 'a']);
     await box('Value').fill('unsaved');
     await press('Set TTL');
@@ -186,7 +185,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     expect([await call('TTL'), await box('Value').inputValue()]).toEqual([-1, 'unsaved']);
   });
 
-  test('name the key that they delete, and compare it, also on a full node', async () => {
+  it('name the key that they delete, and compare it, also on a full node', async () => {
     await open(['HSET', 'a', 1, 'b', 2]);
     await press('Delete');
     await see(`the hash “${key}” in database 0, with 2 fields.`);
@@ -211,7 +210,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     await waitUntil('the node takes writes', async () => !(await isFull()));
   });
 
-  test('create no key over another one', async () => {
+  it('create no key over another one', async () => {
     await open(['SADD', 'a']);
     await press('New key');
     await box('Name').fill(key);
@@ -223,7 +222,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     expect(await call('SMEMBERS')).toEqual(['a']);
   });
 
-  test('run once, and report an unknown outcome, if the answer is lost', async () => {
+  it('run once, and report an unknown outcome, if the answer is lost', async () => {
     await open(['RPUSH', 'a']);
     await page.route(
       '**/console/edit',
@@ -242,7 +241,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     expect(await call('LRANGE', 0, -1)).toEqual(['a', 'b']);
   });
 
-  test('do not run at another process than the one that the page has asked', async () => {
+  it('do not run at another process than the one that the page has asked', async () => {
     await open(['RPUSH', 'a']);
     await page.route('**/console/session', (route) => route.fulfill({ json: { process: 'x' } }), {
       times: 1,
@@ -254,7 +253,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     expect(await call('LRANGE', 0, -1)).toEqual(['a']);
   });
 
-  test('remove whole entries of a stream, whose groups a reader sees too', async () => {
+  it('remove whole entries of a stream, whose groups a reader sees too', async () => {
     await open(
       ...[1, 2, 3, 4].map((n): Args => ['XADD', `179000000000${n}-0`, 'item', 'fig', 'n', n]),
     );
@@ -276,7 +275,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     expect(await accessibilityFaults(page)).toEqual([]);
   });
 
-  test('stay out of the list of slow commands', async () => {
+  it('stay out of the list of slow commands', async () => {
     await redis.config('SET', 'slowlog-log-slower-than', 0, 'slowlog-max-len', 1000);
     await redis.slowlog('RESET');
     await open(['SET', 'theirs']);

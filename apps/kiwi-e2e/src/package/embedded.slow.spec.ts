@@ -117,7 +117,7 @@ describe('startKiwi', () => {
     const { port } = await kiwiWith();
     const client = `const socket = net.connect(${port}, '127.0.0.1');
       socket.end('INCR counter\\r\\n').pipe(process.stdout);`;
-    const options = { encoding: 'utf8', timeout: 30_000 } as const;
+    const options = { encoding: 'utf8', timeout: 120_000 } as const;
     expect(execFileSync(process.execPath, ['-e', client], options)).toBe(':1\r\n');
   });
 

@@ -26,4 +26,4 @@ it('the programs of the previous release compile, and so do those that this one 
   const steps = new UpgradeSteps();
   const errors = (await folder.compile(programs.flat())).split(/\n(?! )/).filter(Boolean);
   expect(errors.filter((error) => !steps.name(missingName.exec(error)?.[1] ?? ''))).toEqual([]);
-}, 240_000);
+});

@@ -23,7 +23,6 @@ it.each(inSoak(cases, sample))(
   'what release $number wrote is complete: $kind',
   ({ number, kind, starts }) =>
     expect(checkData(recordOf(number), kind, starts)).resolves.toBeUndefined(),
-  180_000,
 );
 
 /** The ports of a recorded cluster are too close to each other for shards. */
@@ -32,13 +31,11 @@ const alone = cases.filter(({ kind }) => !isCluster(kind) && !isBackup(kind) && 
 it.each(inSoak(alone, alone.slice(-2)))(
   'what release $number wrote is complete after a change to four shards: $kind',
   ({ number, kind }) => expect(checkData(recordOf(number), kind, 2, 4)).resolves.toBeUndefined(),
-  180_000,
 );
 
 it.each(releases.filter(({ number }) => hasReplicas(recordOf(number))))(
   'what the replicas of release $number wrote is complete',
   ({ number }) => expect(checkReplicas(recordOf(number))).resolves.toBeUndefined(),
-  180_000,
 );
 
 it('the check notices data that differ from their record', async () => {
@@ -51,4 +48,4 @@ it('the check notices data that differ from their record', async () => {
   } finally {
     rmSync(record, { recursive: true });
   }
-}, 180_000);
+});

@@ -10,4 +10,4 @@ it('everything that the previous release offered is still there, or has an upgra
   const steps = new UpgradeSteps();
   expect(recorded).toContain('command get');
   expect(recorded.filter((line) => !present.has(line) && !steps.cover(line))).toEqual([]);
-}, 120_000);
+});

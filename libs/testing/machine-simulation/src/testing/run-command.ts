@@ -1,9 +1,6 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-/** It only ends a run that hangs. At the lowest priority, a run waits for all other specs. */
-export const timeoutMs = 4 * 3_600_000;
-
 /** A seed makes much garbage, and a later seed needs the same functions again. */
 const engineFlags = ['--max-semi-space-size=64', '--no-flush-bytecode'];
 

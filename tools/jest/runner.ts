@@ -5,9 +5,12 @@ import { Lanes } from './lanes.ts';
 /** The package's types describe only its form for `require`. */
 const JestRunner = commonJs as unknown as typeof commonJs.default;
 
-/** The workers inherit these. V8 would otherwise shrink their heaps whenever a quick spec waits. */
+/** The workers inherit these. */
 const workerFlags = [
+  // Many specs make a node fail on purpose.
+  '--disable-warning=RaftWarning',
   '--max-semi-space-size=64',
+  // V8 would otherwise shrink the heap whenever a spec waits.
   ...(process.env.TEST_TIER === 'quick'
     ? ['--min-semi-space-size=64', '--initial-old-space-size=1000', '--no-memory-reducer']
     : []),

@@ -36,7 +36,9 @@ describe('NameMap', () => {
   it.each([3, hashedLengthMax + 1])(
     'inserts a name of length %d only if it is missing',
     (length) => {
-      const [a, b, c] = [nameOf(1, length), nameOf(2, length), nameOf(3, length)];
+      const a = nameOf(1, length);
+      const b = nameOf(2, length);
+      const c = nameOf(3, length);
       const map = new NameMap([[a, 1]]);
       expect([map.getOrInsert(a, 0), map.getOrInsertComputed(a, () => 0)]).toEqual([1, 1]);
       expect(map.getOrInsert(b, 2)).toBe(2);

@@ -27,11 +27,17 @@ const compiledInto = {
   'wasmoon-lua5.1': { title: 'Lua 5.1 (MIT), the WebAssembly of wasmoon-lua5.1', file: 'lua.txt' },
 };
 
+/** Packages that stay outside the bundle. Some of those that they load lack the license's text. */
+const loadedOnDemand = ['@aws-sdk/client-s3', '@smithy/core'];
+
 const read = (...path: string[]) => readFileSync(join(root, ...path), 'utf8').trim();
 
 /** Writes the licenses for a package into `folder`, unless it needs none. */
 export function writeLicenses(folder: string, { bundled = [], dependencies }: Contents) {
   const packages = new Set(bundled.flatMap((file) => packagePattern.exec(file)?.[0] ?? []));
+  for (const name of loadedOnDemand) {
+    if (dependencies.includes(name)) packages.add(`node_modules/${name}`);
+  }
   const sections = [...packages].sort().map(sectionOf);
   for (const [name, { title, file }] of Object.entries(compiledInto)) {
     if (!dependencies.includes(name)) continue;

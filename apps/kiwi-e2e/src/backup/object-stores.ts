@@ -2,11 +2,15 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { S3 } from '@aws-sdk/client-s3';
 import { freePorts, startChild, waitUntil } from '@kiwi/test-cluster';
 import type { RunningProgram } from '@kiwi/test-cluster';
-import { S3mini } from 's3mini';
 
 export const credentials = { accessKey: 'kiwi-tests', secretKey: 'secret-of-the-tests' };
+export const credentialVariables = {
+  AWS_ACCESS_KEY_ID: credentials.accessKey,
+  AWS_SECRET_ACCESS_KEY: credentials.secretKey,
+};
 
 export interface StoreKind {
   readonly name: string;
@@ -70,12 +74,23 @@ export const storeKinds = [minio, seaweedFs];
 export class ObjectStore {
   readonly endpoint: string;
   readonly process: RunningProgram;
+  /** It does what Kiwi's own client cannot. */
+  readonly client: S3;
   readonly #folder: string;
 
   private constructor(port: number, process: RunningProgram, folder: string) {
     this.endpoint = `http://127.0.0.1:${port}`;
     this.process = process;
     this.#folder = folder;
+    // With these options, the SDK looks for nothing on the machine or at its metadata service.
+    this.client = new S3({
+      endpoint: this.endpoint,
+      region: 'us-east-1',
+      defaultsMode: 'standard',
+      credentials: { accessKeyId: credentials.accessKey, secretAccessKey: credentials.secretKey },
+      forcePathStyle: true,
+      requestChecksumCalculation: 'WHEN_REQUIRED',
+    });
   }
 
   static async start(kind: StoreKind): Promise<ObjectStore> {
@@ -86,35 +101,29 @@ export class ObjectStore {
     store.process.stderr.resume();
     // SeaweedFS serves its first bucket at once, but blocks writes to others for its first 15 s.
     for (const bucket of ['first-probe', 'second-probe'])
-      await waitUntil(`${kind.name} takes a file`, () => store.#takesFile(bucket), 90_000);
+      await waitUntil(`${kind.name} takes a file`, () => store.#takesFile(bucket));
     return store;
   }
 
-  async createBucket(name: string, isVersioned: boolean): Promise<S3mini> {
-    const bucket = this.#bucket(name);
-    await bucket.createBucket();
-    if (isVersioned) await bucket.setBucketVersioning('Enabled');
-    return bucket;
+  async createBucket(Bucket: string, isVersioned: boolean): Promise<void> {
+    await this.client.createBucket({ Bucket });
+    if (!isVersioned) return;
+    await this.client.putBucketVersioning({
+      Bucket,
+      VersioningConfiguration: { Status: 'Enabled' },
+    });
   }
 
   async stop(): Promise<void> {
+    this.client.destroy();
     const isRunning = this.process.exitCode === null && this.process.signalCode === null;
     if (isRunning) await new Promise((done) => this.process.once('exit', done).kill('SIGKILL'));
     await rm(this.#folder, { recursive: true, force: true });
   }
 
-  #bucket(name: string): S3mini {
-    return new S3mini({
-      accessKeyId: credentials.accessKey,
-      secretAccessKey: credentials.secretKey,
-      endpoint: `${this.endpoint}/${name}`,
-      region: 'us-east-1',
-    });
-  }
-
-  async #takesFile(name: string): Promise<boolean> {
-    const bucket = this.#bucket(name);
-    if (!(await bucket.bucketExists())) await bucket.createBucket();
-    return (await bucket.putObject('probe', 'ready')).ok;
+  async #takesFile(Bucket: string): Promise<boolean> {
+    await this.client.headBucket({ Bucket }).catch(() => this.createBucket(Bucket, false));
+    await this.client.putObject({ Bucket, Key: 'probe', Body: 'ready' });
+    return true;
   }
 }

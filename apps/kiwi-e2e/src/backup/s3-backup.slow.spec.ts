@@ -13,19 +13,19 @@ import {
   sleep,
   waitUntil,
 } from '@kiwi/test-cluster';
-import { inSoak, needs } from '@kiwi/test-needs';
-import { credentials, ObjectStore, storeKinds } from './object-stores.ts';
+import { findProgram, inSoak, needs } from '@kiwi/test-needs';
+import { credentials, credentialVariables, ObjectStore, storeKinds } from './object-stores.ts';
+import type { StoreKind } from './object-stores.ts';
+import { checkRestore, recordedBackups } from './recorded-backups.ts';
 
-const env = {
-  AWS_ACCESS_KEY_ID: credentials.accessKey,
-  AWS_SECRET_ACCESS_KEY: credentials.secretKey,
-};
 const clusters: KiwiCluster[] = [];
 let store: ObjectStore;
 let folder: string;
 
 const withStore = (...args: string[]) =>
-  runProgram(process.execPath, [serverProgram, ...args, `--endpoint=${store.endpoint}`], { env });
+  runProgram(process.execPath, [serverProgram, ...args, `--endpoint=${store.endpoint}`], {
+    env: credentialVariables,
+  });
 
 async function nodeWithBackup(target: string) {
   const cluster = await KiwiCluster.start(1, [
@@ -113,16 +113,19 @@ async function keepsRetainedMoments(isVersioned: boolean): Promise<void> {
 
 /** SeaweedFS then ends a listing early, and claims that it is complete. */
 async function isRestorableOrFails(): Promise<void> {
-  const bucket = await store.createBucket('markers', true);
-  for (let i = 0; i < 260; i++) {
-    const key = `checkpoints/${'0'.repeat(15)}-${String(i).padStart(15, '0')}.json`;
-    await bucket.putObject(key, '{}');
-    await bucket.deleteObject(key);
-  }
+  const Bucket = 'markers';
+  await store.createBucket(Bucket, true);
+  const leaveMarker = async (i: number) => {
+    const Key = `checkpoints/${'0'.repeat(15)}-${String(i).padStart(15, '0')}.json`;
+    await store.client.putObject({ Bucket, Key, Body: '{}' });
+    await store.client.deleteObject({ Bucket, Key });
+  };
+  await Promise.all(Array.from({ length: 260 }, (_, i) => leaveMarker(i)));
   const { node, kiwi } = await nodeWithBackup('s3://markers');
   await ask(node, 'SET', 'paid', 'yes');
   const made = await kiwi('backup');
-  const hidesFiles = (await bucket.listObjects('/', 'checkpoints/', 250))?.length === 0;
+  const first = await store.client.listObjectsV2({ Bucket, Prefix: 'checkpoints/', MaxKeys: 250 });
+  const hidesFiles = first.Contents === undefined && first.IsTruncated === false;
   const isReported = (await kiwi('doctor')).output.includes('as a restore would');
   await node.stop();
   const verified = await withStore('verify', 's3://markers');
@@ -135,29 +138,60 @@ async function isRestorableOrFails(): Promise<void> {
   expect(restored).toMatchObject({ code: 0, output: expect.stringContaining('Restored 1 key') });
 }
 
+/** The store checks the signature of each request, and escapes the keys in its own way. */
+async function takesAnyPrefix(): Promise<void> {
+  await store.createBucket('prefixes', false);
+  const access = { endpoint: store.endpoint, region: '', ...credentials };
+  for (const prefix of ["kiwi(eu)/o'x*!", 'a"b<&>', 'a +=%41~:?#é😀', '$,;@[]^`{|}']) {
+    const target = openTarget(`s3://prefixes/${prefix}`, access, {});
+    for (const name of ['1.gz', '2.gz', '3.gz'])
+      await target.write(`log/${name}`, Buffer.from(name));
+    await target.remove('log/3.gz');
+    expect(await target.list('log')).toEqual(['1.gz', '2.gz']);
+    const rest = await target.page?.('log', { after: '1.gz', limit: 5 });
+    expect(rest).toMatchObject([{ name: '2.gz' }]);
+    expect(String(await target.read('log/2.gz'))).toBe('2.gz');
+  }
+}
+
+/** The oldest and the newest. All are restored from a directory in another spec. */
+const sampledBackups = recordedBackups.filter((_, i, all) => i === 0 || i === all.length - 1);
+
+const stores = new Map<StoreKind, Promise<ObjectStore>>();
+
+// SeaweedFS takes its time to start, while the tests of MinIO run.
+beforeAll(() => {
+  for (const kind of storeKinds.filter(({ program }) => findProgram(program) !== null)) {
+    const starting = ObjectStore.start(kind);
+    starting.catch(() => undefined); // Its tests report the failure.
+    stores.set(kind, starting);
+  }
+});
+afterAll(() => Promise.all(stores.values().map(async (one) => (await one).stop())));
+
 for (const kind of storeKinds) {
   needs(describe, kind.program)(`A backup in ${kind.name}`, () => {
     beforeAll(async () => {
       folder = await mkdtemp(join(tmpdir(), 'kiwi-s3-'));
-      store = await ObjectStore.start(kind);
-    }, 120_000);
-    afterEach(() => Promise.all(clusters.splice(0).map((cluster) => cluster.destroy())));
-    afterAll(async () => {
-      await store.stop();
-      await rm(folder, { recursive: true });
+      store = await (stores.get(kind) as Promise<ObjectStore>);
     });
+    afterEach(() => Promise.all(clusters.splice(0).map((cluster) => cluster.destroy())));
+    afterAll(() => rm(folder, { recursive: true }));
 
     // Versioning gives a store the most ways to differ.
     describe.each(inSoak([false, true], [true]))('with versioning = %s', (isVersioned) => {
-      it(
-        'outlasts a missing bucket and a silent store',
-        () => outlastsOutages(isVersioned),
-        120_000,
-      );
+      it('outlasts a missing bucket and a silent store', () => outlastsOutages(isVersioned));
 
-      it('keeps every retained moment', () => keepsRetainedMoments(isVersioned), 120_000);
+      it('keeps every retained moment', () => keepsRetainedMoments(isVersioned));
     });
 
-    it("fails openly if others' delete markers hide its files", isRestorableOrFails, 120_000);
+    it("fails openly if others' delete markers hide its files", isRestorableOrFails);
+
+    it('may have punctuation in its prefix', takesAnyPrefix);
+
+    it.each(inSoak(recordedBackups, sampledBackups))(
+      'restores what release $number wrote: $kind',
+      (backup) => expect(checkRestore(store, backup)).resolves.toBeUndefined(),
+    );
   });
 }

@@ -38,6 +38,7 @@ describe('the package kiwi, installed from its tarball in an empty project', () 
       .map((file) => readFileSync(join(dist, file), 'utf8'))
       .flatMap((code) => code.match(/(?<=^ *\/\/ )\S*node_modules\/(@[^/]+\/)?[^/]+/gm) ?? []);
     expect(folders).toContain('node_modules/fastify');
+    expect(folders.filter((folder) => /@aws-sdk|@smithy/.test(folder))).toEqual([]);
     const titles = [...new Set(folders)].map((folder) => {
       const { name, version } = JSON.parse(fileOfRepository(`${folder}/package.json`));
       return `${name} ${version} `;
@@ -47,7 +48,21 @@ describe('the package kiwi, installed from its tarball in an empty project', () 
       /Permission (is hereby granted|to use)|Redistribution and use|Apache License|Anyone is free to copy/;
     const textOf = (title: string) => sections.find((text) => text.startsWith(title)) ?? '';
     expect(titles.filter((title) => !terms.test(textOf(title)))).toEqual([]);
+    expect(textOf('@aws-sdk/client-s3 ')).toMatch(terms);
     expect(textOf('Lua 5.1 ')).toMatch(/Lua\.org, PUC-Rio\.\s+Permission is hereby granted/);
+  });
+
+  it('loads the AWS SDK only for an s3:// target', async () => {
+    const report = `const isSdk = (file) => /@aws-sdk|@smithy/.test(file);
+      process.on('exit', () => console.log('SDK:', Object.keys(require.cache).some(isSdk)));`;
+    await project.write('report.cjs', report);
+    const access = ['endpoint=http://127.0.0.1:1', 'access-key=id', 'secret-key=secret'];
+    const check = (target: string) => {
+      const flags = [...access, `target=${target}`].map((flag) => `--backup-${flag}`);
+      return project.node('--require=./report.cjs', program, 'serve', '--check-config', ...flags);
+    };
+    expect(check('./backup')).toContain('SDK: false');
+    expect(check('s3://bucket')).toContain('SDK: true');
   });
 
   it('serves clients, runs scripts, and shows its status', async () => {

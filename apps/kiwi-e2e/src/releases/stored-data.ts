@@ -99,7 +99,7 @@ async function foundAndAge(cluster: KiwiCluster): Promise<void> {
 }
 
 /** Writes the key of an encrypted backup into the folder, and returns its variable. */
-async function keyFor(kind: Kind, folder: string): Promise<Variables> {
+export async function keyFor(kind: Kind, folder: string): Promise<Variables> {
   if (kind !== 'encrypted-backup') return {};
   const file = join(folder, 'backup.keys');
   await writeFile(file, '0123456789abcdef'.repeat(4), { mode: 0o600 });

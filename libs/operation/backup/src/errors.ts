@@ -1,4 +1,9 @@
-import { StorageError } from '@kiwi/kernel';
+import { ConfigError, StorageError } from '@kiwi/kernel';
+
+/** The target, the endpoint or the credentials cannot be used: `KIWI_BACKUP_INVALID`. */
+export function invalidError(message: string): ConfigError {
+  return new ConfigError('KIWI_BACKUP_INVALID', message);
+}
 
 /** The place of the backup refused an operation: `KIWI_BACKUP_TARGET`. */
 export function targetError(target: string, what: string, cause?: unknown): StorageError {

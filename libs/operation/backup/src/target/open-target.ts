@@ -1,12 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
-import { ConfigError, messageOf } from '@kiwi/kernel';
+import { messageOf, realClock } from '@kiwi/kernel';
+import type { ConfigError } from '@kiwi/kernel';
 import { BackupKeys } from '../backup-keys.ts';
 import type { BackupTarget } from '../backup-target.ts';
-import { awsEndpoint } from './aws-endpoints.ts';
+import { invalidError } from '../errors.ts';
 import { credentialsFile } from './credentials.ts';
 import type { CredentialSource } from './credentials.ts';
 import { DirectoryTarget } from './directory-target.ts';
+import { httpExchange } from './http-exchange.ts';
 import { roleCredentials } from './role-credentials.ts';
 import { S3Target } from './s3-target.ts';
 
@@ -25,6 +27,8 @@ export interface StoreAccess {
 type Environment = Readonly<Record<string, string | undefined>>;
 
 const defaultRegion = 'us-east-1';
+/** An attempt ends when no bytes have moved for this long. */
+const stallMs = 60_000;
 
 /**
  * Reads a directory or `s3://bucket/prefix`. What `access` leaves empty comes from the variables
@@ -39,28 +43,22 @@ export function openTarget(
   env: Environment,
   mayUseTrees?: () => boolean,
 ): BackupTarget {
-  const url = /^([a-z0-9]+):\/\/([^/]*)\/?(.*)$/i.exec(text);
+  const url = /^([a-z0-9]+):\/\/([^/]*)\/?(.*)$/is.exec(text);
   if (url === null) return new DirectoryTarget(text, undefined, mayUseTrees);
   const [, scheme, bucket = '', path = ''] = url;
   if (bucket.includes('@')) throw credentialsIn('The target of a backup');
   if (scheme?.toLowerCase() !== 's3' || bucket === '') {
-    throw invalid(`${text}: a backup goes to a directory or to s3://bucket/prefix`);
+    throw invalidError(`${text}: a backup goes to a directory or to s3://bucket/prefix`);
   }
-  const region = regionOf(access, env);
-  // An empty endpoint is an error, so that a backup for another store never goes to AWS.
-  const endpoint =
-    access.endpoint ||
-    (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'] ?? awsEndpoint('s3', region));
-  if (endpoint.includes('@')) throw credentialsIn('The endpoint of a store');
-  if (!URL.canParse(endpoint) || !/^https?:$/.test(new URL(endpoint).protocol)) {
-    throw invalid(`${endpoint}: the endpoint of a store is a URL such as https://host:9000`);
-  }
+  const endpoint = endpointOf(access, env);
   return new S3Target({
     bucket,
-    prefix: path.replace(/^\/+|\/+$/g, ''),
-    bucketUrl: bucketUrlOf(endpoint.replace(/\/+$/, ''), bucket, access.addressing),
-    region,
+    prefix: prefixOf(path),
+    endpoint,
+    region: regionOf(access, env),
+    isVirtual: isVirtual(access, bucket, endpoint),
     credentials: credentialSource(text, access, env),
+    exchange: httpExchange(realClock, stallMs),
   });
 }
 
@@ -87,14 +85,35 @@ function regionOf({ region }: StoreAccess, env: Environment): string {
   return region || env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || defaultRegion;
 }
 
-function bucketUrlOf(endpoint: string, bucket: string, addressing = 'path'): string {
-  if (addressing === 'path') return `${endpoint}/${bucket}`;
-  if (addressing !== 'virtual') throw invalid(`${addressing}: the addressing is path or virtual`);
-  const { protocol, host, hostname, pathname } = new URL(endpoint);
-  if (isIP(hostname) !== 0 || !/^[a-z0-9][a-z0-9._-]*$/.test(bucket + hostname)) {
-    throw invalid(`${bucket}.${hostname} is no host name, so this store needs the addressing path`);
-  }
-  return `${protocol}//${bucket}.${host}${pathname}`;
+/** Returns undefined for Amazon S3. */
+function endpointOf(access: StoreAccess, env: Environment): string | undefined {
+  // An empty variable is an error, so that a backup for another store never goes to AWS.
+  const endpoint = access.endpoint || (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL']);
+  if (endpoint === undefined) return undefined;
+  if (endpoint.includes('@')) throw credentialsIn('The endpoint of a store');
+  if (/^https?:$/.test(URL.parse(endpoint)?.protocol ?? '')) return endpoint.replace(/\/+$/, '');
+  throw invalidError(`${endpoint}: the endpoint of a store is a URL such as https://host:9000`);
+}
+
+/** Stores and proxies resolve the folders `.` and `..`, and XML cannot carry every character. */
+function prefixOf(path: string): string {
+  const prefix = path.replace(/^\/+|\/+$/g, '');
+  const dots = prefix.split('/').find((folder) => folder === '.' || folder === '..');
+  if (dots !== undefined)
+    throw invalidError(`The prefix ${prefix} must not have the folder "${dots}"`);
+  const [character] = /[\p{Cc}\p{Cs}\ufffe\uffff]/u.exec(prefix) ?? [];
+  if (character === undefined) return prefix;
+  const code = character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+  throw invalidError(`The prefix ${JSON.stringify(prefix)} must not have the character U+${code}`);
+}
+
+function isVirtual({ addressing = 'path' }: StoreAccess, bucket: string, endpoint?: string) {
+  if (addressing === 'path') return false;
+  if (addressing !== 'virtual')
+    throw invalidError(`${addressing}: the addressing is path or virtual`);
+  const host = endpoint === undefined ? 'amazonaws.com' : new URL(endpoint).hostname;
+  if (isIP(host) === 0 && /^[a-z0-9][a-z0-9._-]*$/.test(bucket + host)) return true;
+  throw invalidError(`${bucket}.${host} is no host name, so this store needs the addressing path`);
 }
 
 function credentialSource(text: string, access: StoreAccess, env: Environment): CredentialSource {
@@ -107,7 +126,7 @@ function credentialSource(text: string, access: StoreAccess, env: Environment): 
   const role = accessKey + secretKey === '' ? roleCredentials(env, regionOf(access, env)) : null;
   if (role !== null) return role;
   if (accessKey === '' || secretKey === '') {
-    throw invalid(
+    throw invalidError(
       `${text} needs credentials: backup.access_key and backup.secret_key, or the variables ` +
         'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE, or a role',
     );
@@ -115,18 +134,16 @@ function credentialSource(text: string, access: StoreAccess, env: Environment): 
   // The token belongs to the key of the environment, and would spoil any other.
   const isKeyOfToken = accessKey === env['AWS_ACCESS_KEY_ID'];
   const sessionToken = isKeyOfToken ? (env['AWS_SESSION_TOKEN'] ?? '').trim() : '';
-  if (/[^!-~]/.test(sessionToken)) throw invalid('AWS_SESSION_TOKEN has characters of no token');
-  return () => Promise.resolve({ accessKey, secretKey, sessionToken });
+  if (/[^!-~]/.test(sessionToken))
+    throw invalidError('AWS_SESSION_TOKEN has characters of no token');
+  return () =>
+    Promise.resolve({ accessKeyId: accessKey, secretAccessKey: secretKey, sessionToken });
 }
 
 /** The message must not repeat the URL. */
 function credentialsIn(what: string): ConfigError {
-  return invalid(
+  return invalidError(
     `${what} must not contain a name or password. Use backup.access_key and backup.secret_key, ` +
       'or the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
   );
-}
-
-function invalid(message: string): ConfigError {
-  return new ConfigError('KIWI_BACKUP_INVALID', message);
 }

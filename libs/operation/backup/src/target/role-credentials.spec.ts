@@ -1,10 +1,12 @@
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { inspect } from 'node:util';
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { MockStore } from '../testing/mock-store.ts';
 import { checkTarget, openTarget } from './open-target.ts';
@@ -17,13 +19,20 @@ const issuer = createServer((request, response) => {
     const query = new URLSearchParams(body);
     const token = request.headers.authorization ?? query.get('WebIdentityToken');
     asked++;
-    if (token === 'revoked') return response.writeHead(403).end('<Code>AccessDenied</Code>');
+    const isSts = query.get('RoleArn') === 'arn';
+    const denial = '<ErrorResponse><Error><Code>AccessDenied</Code></Error></ErrorResponse>';
+    if (token === 'revoked')
+      return response.writeHead(403).end(isSts ? denial : '{"Code":"AccessDenied"}');
     const Expiration = new Date(Date.now() + hourMs).toISOString();
     const fields = { AccessKeyId: 'id', SecretAccessKey: 'a/b+c', Expiration };
-    if (query.get('RoleArn') !== 'arn')
-      return response.end(JSON.stringify({ ...fields, Token: token }));
+    const json = JSON.stringify({ ...fields, Token: token });
     const all = Object.entries({ ...fields, SessionToken: token });
-    return response.end(all.map(([name, value]) => `<${name}>${value}</${name}>\n`).join(''));
+    const xml = ['Credentials', 'AssumeRoleWithWebIdentityResult', 'Response'].reduce(
+      (content, name) => `<${name}>${content}</${name}>`,
+      all.map(([name, value]) => `<${name}>${value}</${name}>\n`).join(''),
+    );
+    const answer = isSts ? xml : json;
+    return response.end(token === 'garbled' ? answer.slice(answer.indexOf('a/b+c')) : answer);
   });
 });
 let asked = 0;
@@ -74,8 +83,17 @@ describe.each([
     expect(await sessionAt(0.9, 'second')).toEqual(['first', 1]);
     expect(await sessionAt(0.95, 'second')).toEqual(['second', 2]);
     expect(await sessionAt(1.9, 'revoked')).toEqual(['second', 3]);
-    await expect(sessionAt(2, 'revoked')).rejects.toThrow('answered 403 AccessDenied');
+    await expect(sessionAt(2, 'revoked')).rejects.toThrow('403 AccessDenied');
     expect((await sessionAt(2, 'third'))[0]).toBe('third');
+  });
+
+  it('keeps an answer that it cannot read out of its error', async () => {
+    await writeFile(file(), 'garbled');
+    const env = { ...variables(), AWS_ENDPOINT_URL_S3: store.endpoint };
+    const error = await openTarget('s3://bucket', access, env)
+      .read('a')
+      .catch((one: unknown) => one);
+    expect(inspect(error, { depth: 9, showHidden: true })).toMatch(/^(?![^]*a\/b\+c).*answered/);
   });
 });
 
@@ -92,4 +110,63 @@ it('never falls back to another identity', async () => {
 it('refuses at once to send a token to another host without TLS', () => {
   const env = { AWS_CONTAINER_CREDENTIALS_FULL_URI: 'http://127.0.0.1.invalid/role' };
   expect(() => openTarget('s3://bucket', access, env)).toThrow('needs https');
+});
+
+// These targets are only opened, which sends no request.
+it("prefers a path at ECS's agent to a URL, but never takes a host from it", () => {
+  const open = (path: string) => () =>
+    openTarget('s3://bucket', access, {
+      AWS_CONTAINER_CREDENTIALS_FULL_URI: 'no URL',
+      AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: path,
+    });
+  expect(open('')).toThrow('AWS_CONTAINER_CREDENTIALS_FULL_URI is a URL');
+  expect(open('/v2/credentials/id')).not.toThrow();
+  expect(open('.invalid/')).toThrow('must begin with a slash');
+});
+
+describe('The settings of other tools of AWS', () => {
+  /** It stands for the metadata service, and for every endpoint that Kiwi was not given. */
+  let other: MockStore;
+  const before = { ...process.env };
+  const settings = () => ({
+    AWS_EC2_METADATA_SERVICE_ENDPOINT: other.endpoint,
+    AWS_ENDPOINT_URL: other.endpoint,
+    AWS_CONFIG_FILE: join(folder, 'config'),
+    AWS_DEFAULTS_MODE: 'auto',
+    AWS_USE_FIPS_ENDPOINT: 'true',
+    AWS_USE_DUALSTACK_ENDPOINT: 'true',
+    AWS_REQUEST_CHECKSUM_CALCULATION: 'WHEN_SUPPORTED',
+    AWS_MAX_ATTEMPTS: 'many',
+  });
+  beforeAll(async () => {
+    other = await MockStore.start();
+    Object.assign(process.env, settings());
+  });
+  afterAll(() => {
+    for (const name of Object.keys(settings())) delete process.env[name];
+    Object.assign(process.env, before);
+    other.stop();
+  });
+
+  it.each([webIdentity, container])('change no request', async (variables) => {
+    await writeFile(file(), 'token');
+    const env = { ...variables(), AWS_ENDPOINT_URL_S3: store.endpoint };
+    await openTarget('s3://bucket', access, env).write('a', Buffer.of(1));
+    expect(other.requests).toEqual([]);
+  });
+
+  it.each([
+    'role_arn = arn\ncredential_source = Ec2InstanceMetadata',
+    'role_arn = arn\nweb_identity_token_file = FOLDER/token',
+    'credential_process = touch FOLDER/ran',
+    'sso_start_url = http://127.0.0.1\nsso_account_id = 1\nsso_region = a\nsso_role_name = b',
+  ])('give no credentials through a profile with %j', async (lines) => {
+    const profiles = join(folder, 'credentials');
+    await writeFile(profiles, `[default]\n${lines.replace('FOLDER', folder)}\n`);
+    const env = { AWS_SHARED_CREDENTIALS_FILE: profiles, AWS_ENDPOINT_URL_S3: store.endpoint };
+    await expect(openTarget('s3://bucket', access, env).read('a')).rejects.toThrow(
+      'the profile [default] needs aws_access_key_id',
+    );
+    expect([other.requests, existsSync(join(folder, 'ran'))]).toEqual([[], false]);
+  });
 });

@@ -1,101 +1,105 @@
-// The temporary credentials of an IAM role. AWS's providers would add megabytes for two requests.
+// The temporary credentials of an IAM role.
 import { readFile } from 'node:fs/promises';
-import { ConfigError, messageOf } from '@kiwi/kernel';
-import { awsEndpoint, containerEndpoint } from './aws-endpoints.ts';
+import { realClock, withTimeout } from '@kiwi/kernel';
+import { invalidError } from '../errors.ts';
+import { fixedOptions, sdk } from './aws-sdk.ts';
 import type { Credentials, CredentialSource } from './credentials.ts';
-import { exchange } from './http-exchange.ts';
+import { httpExchange, requestHandlerOf } from './http-exchange.ts';
+import { codeOf, describeAnswer, statusOf } from './refusal.ts';
+import type { SdkError } from './refusal.ts';
 
-type Fields = Readonly<Record<string, string | undefined>>;
-/** Gives the fields of an answer by their names. */
-type Fetch = () => Promise<(name: string) => string | undefined>;
+type Environment = Readonly<Record<string, string | undefined>>;
+type Session = Credentials & { readonly expiration?: Date };
+/** Asks for a new session. It makes a new provider each time, because a provider caches. */
+type Issuer = () => Promise<Session>;
 
 const timeoutMs = 10_000;
 /** Credentials are renewed this long before they expire, but not more often than after a pause. */
 const renewalMs = 5 * 60_000;
 const pauseMs = 10_000;
-/** Without TLS, the token may go only to this machine, or to the agents of ECS and EKS. */
-const plainHosts = /^(?:localhost|127\.[\d.]+|\[::1]|169\.254\.170\.23?|\[fd00:ec2::23])$/;
 
 /**
  * Returns null if the variables name no role. A role that fails is never replaced by another.
  * @throws ConfigError `KIWI_BACKUP_INVALID`
  */
-export function roleCredentials(env: Fields, region: string): CredentialSource | null {
-  const fetch = webIdentity(env, region) ?? container(env);
-  return fetch && Object.assign(cached(fetch), { isRemote: true } as const);
+export function roleCredentials(env: Environment, region: string): CredentialSource | null {
+  const issuer = webIdentity(env, region) ?? container(env);
+  return issuer && Object.assign(cached(issuer), { isRemote: true } as const);
 }
 
-function webIdentity(env: Fields, region: string): Fetch | null {
-  const { AWS_WEB_IDENTITY_TOKEN_FILE: file, AWS_ROLE_ARN: role } = env;
+function webIdentity(env: Environment, region: string): Issuer | null {
+  const { AWS_WEB_IDENTITY_TOKEN_FILE: file, AWS_ROLE_ARN: roleArn } = env;
   if (!file) return null;
-  if (!role) throw invalid('AWS_WEB_IDENTITY_TOKEN_FILE needs AWS_ROLE_ARN');
+  if (!roleArn) throw invalidError('AWS_WEB_IDENTITY_TOKEN_FILE needs AWS_ROLE_ARN');
   const endpoint = env['AWS_ENDPOINT_URL_STS'] ?? env['AWS_ENDPOINT_URL'];
-  const url = urlOf(endpoint ?? awsEndpoint('sts', region), 'The endpoint of STS');
-  return async () => {
-    const body = new URLSearchParams({
-      Action: 'AssumeRoleWithWebIdentity',
-      Version: '2011-06-15',
-      RoleArn: role,
-      RoleSessionName: env['AWS_ROLE_SESSION_NAME'] || 'kiwi',
-      WebIdentityToken: await tokenIn(file),
+  if (endpoint !== undefined) checkUrl(endpoint, 'The endpoint of STS');
+  const { fromWebToken } = sdk('@aws-sdk/credential-provider-web-identity');
+  const clientConfig = {
+    ...fixedOptions,
+    ...(endpoint === undefined ? {} : { endpoint }),
+    region,
+    maxAttempts: 1,
+    requestHandler: requestHandlerOf(httpExchange(realClock, timeoutMs)),
+  };
+  const role = { roleArn, roleSessionName: env['AWS_ROLE_SESSION_NAME'] || 'kiwi', clientConfig };
+  return async () => ask('STS', fromWebToken({ ...role, webIdentityToken: await tokenIn(file) }));
+}
+
+function container(env: Environment): Issuer | null {
+  const { AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: path = '' } = env;
+  const url = path === '' ? (env['AWS_CONTAINER_CREDENTIALS_FULL_URI'] ?? '') : '';
+  if (path + url === '') return null;
+  if (url !== '') checkUrl(url, 'AWS_CONTAINER_CREDENTIALS_FULL_URI');
+  // The SDK appends it to the address of ECS's agent, so anything else could continue the host.
+  else if (!path.startsWith('/')) {
+    throw invalidError('AWS_CONTAINER_CREDENTIALS_RELATIVE_URI must begin with a slash');
+  }
+  const { fromHttp } = sdk('@aws-sdk/credential-provider-http');
+  // An empty option keeps the SDK from taking its value from the process's environment.
+  const providerWith = (token: string) =>
+    fromHttp({
+      awsContainerCredentialsRelativeUri: path,
+      awsContainerCredentialsFullUri: url,
+      awsContainerAuthorizationToken: token,
+      awsContainerAuthorizationTokenFile: '',
+      maxRetries: 0,
+      timeout: timeoutMs,
     });
-    const headers = { 'content-type': 'application/x-www-form-urlencoded' };
-    const xml = await ask(url, { method: 'POST', headers, body });
-    return (name) => new RegExp(`<${name}>\\s*([^<\\s]*)`).exec(xml)?.[1];
-  };
-}
-
-function container(env: Fields): Fetch | null {
-  const endpoint = containerEndpoint(env);
-  if (endpoint === null) return null;
-  const { name } = endpoint;
-  const url = urlOf(endpoint.url, name);
-  if (url.protocol === 'http:' && !plainHosts.test(url.hostname))
-    throw invalid(`${name} needs https for the host ${url.hostname}`);
+  try {
+    providerWith('');
+  } catch {
+    // Without TLS, the token may go only to this machine, or to the agents of ECS and EKS.
+    const { hostname } = new URL(url);
+    throw invalidError(`AWS_CONTAINER_CREDENTIALS_FULL_URI needs https for the host ${hostname}`);
+  }
   const { AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: file } = env;
-  return async () => {
-    const authorization = file ? await tokenIn(file) : env['AWS_CONTAINER_AUTHORIZATION_TOKEN'];
-    const text = await ask(url, { method: 'GET', headers: authorization ? { authorization } : {} });
-    // The error of the parser would quote the secrets.
-    const fields = (await new Response(text).json().catch(() => null)) as Fields | null;
-    return (field) => fields?.[field.replace('Session', '')];
-  };
+  const { AWS_CONTAINER_AUTHORIZATION_TOKEN: token = '' } = env;
+  return async () => ask("the container's agent", providerWith(file ? await tokenIn(file) : token));
 }
 
-function cached(fetch: Fetch): CredentialSource {
-  let known: (Credentials & { readonly expiresMs: number }) | null = null;
+/** The SDK's own cache gives up valid credentials after a refusal, and goes on with expired ones. */
+function cached(issuer: Issuer): CredentialSource {
+  let known: Session | null = null;
+  let expiresMs = 0;
   let renewAtMs = 0;
   let renewal: Promise<Credentials> | null = null;
   const renew = async (): Promise<Credentials> => {
     try {
-      known = credentialsOf(await fetch());
+      const session = await issuer();
+      if (session.expiration === undefined) throw new Error('its answer has no Expiration');
+      known = session;
+      expiresMs = session.expiration.getTime();
     } catch (cause) {
-      if (known === null || known.expiresMs <= Date.now())
+      if (known === null || expiresMs <= Date.now())
         throw new Error('the role gives no credentials', { cause });
     }
-    renewAtMs = Math.max(known.expiresMs - renewalMs, Date.now() + pauseMs);
+    renewAtMs = Math.max(expiresMs - renewalMs, Date.now() + pauseMs);
     return known;
   };
   return async () =>
-    known !== null && Date.now() < Math.min(renewAtMs, known.expiresMs)
+    known !== null && Date.now() < Math.min(renewAtMs, expiresMs)
       ? known
       : (renewal ??= renew().finally(() => (renewal = null)));
-}
-
-function credentialsOf(field: (name: string) => string | undefined) {
-  const [accessKey = '', secretKey = '', sessionToken = '', expiration = ''] = [
-    'AccessKeyId',
-    'SecretAccessKey',
-    'SessionToken',
-    'Expiration',
-  ].map((name) => {
-    const value = field(name) ?? '';
-    if (/^[!-~]+$/.test(value)) return value;
-    throw new Error(`its answer has no ${name}`);
-  });
-  const expiresMs = Date.parse(expiration);
-  if (Number.isNaN(expiresMs)) throw new Error('its answer has no valid Expiration');
-  return { accessKey, secretKey, sessionToken, expiresMs };
 }
 
 /** The platform replaces the token while the node runs. */
@@ -105,20 +109,16 @@ async function tokenIn(file: string): Promise<string> {
   throw new Error(`${file} has no token`);
 }
 
-async function ask(url: URL, request: RequestInit): Promise<string> {
-  const signal = AbortSignal.timeout(timeoutMs);
-  const response = await exchange(url, { ...request, signal }, () => undefined).catch(
-    (cause: unknown) => Promise.reject(new Error(`${url.host}: ${messageOf(cause)}`, { cause })),
-  );
-  const text = await response.text();
-  if (response.ok) return text;
-  const [, code = ''] = /<Code>(\w+)</.exec(text) ?? [];
-  throw new Error(`${url.host} answered ${response.status} ${code}`.trim());
+/** Its error has no cause, because those of the SDK and its parsers quote the answer. */
+function ask(name: string, provider: () => Promise<Session>): Promise<Session> {
+  return withTimeout(realClock, timeoutMs, provider()).catch((error: SdkError) => {
+    if (statusOf(error) !== 0) throw new Error(`${name} ${describeAnswer(error)}`);
+    if (error.name === 'SyntaxError') throw new Error(`${name} answered with no JSON`);
+    throw new Error(`${name}: ${error.message} ${codeOf(error)}`.trim());
+  });
 }
 
-function urlOf(text: string, what: string): URL {
-  if (URL.canParse(text) && /^https?:\/\/[^@]*$/.test(text)) return new URL(text);
-  throw invalid(`${what} is a URL such as https://host, without a name or password`);
+function checkUrl(text: string, what: string): void {
+  if (URL.canParse(text) && /^https?:\/\/[^@]*$/.test(text)) return;
+  throw invalidError(`${what} is a URL such as https://host, without a name or password`);
 }
-
-const invalid = (message: string) => new ConfigError('KIWI_BACKUP_INVALID', message);

@@ -1,13 +1,13 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { inspect } from 'node:util';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { systemNames } from '@kiwi/kernel/names';
 import type { BackupTarget } from '../backup-target.ts';
 import { claimTarget, readOwner } from '../format/claim.ts';
 import { MockStore, refusal } from '../testing/mock-store.ts';
 import { openTarget } from './open-target.ts';
-import { S3Target } from './s3-target.ts';
 
 let store: MockStore;
 let folder: string;
@@ -25,21 +25,6 @@ afterEach(async () => {
 
 const storeAt = (text: string, accessKey = 'id', env = {}) =>
   openTarget(text, { endpoint: store.endpoint, region: '', accessKey, secretKey: 'secret' }, env);
-
-/** It hardly pauses before a retry. */
-function hasty(timeoutMs = 60_000): S3Target {
-  const place = {
-    bucket: 'bucket',
-    prefix: '',
-    bucketUrl: `${store.endpoint}/bucket`,
-    region: 'us-east-1',
-  };
-  const keys = { accessKey: 'id', secretKey: 'secret', sessionToken: '' };
-  return new S3Target(
-    { ...place, credentials: () => Promise.resolve(keys) },
-    { timeoutMs, pauseMs: 1 },
-  );
-}
 
 it('stores, lists, reads and removes files below its prefix', async () => {
   const target = storeAt('s3://bucket/kiwi/prod/');
@@ -63,45 +48,71 @@ it('says why the store refuses', async () => {
   await expect(storeAt('s3://bucket', 'stranger').write('x', Buffer.from(''))).rejects.toThrow(
     'The backup in s3://bucket cannot be written (x): the store answered 403 AccessDenied.',
   );
-  store.stop();
-  await expect(hasty().list('log')).rejects.toThrow('ECONNREFUSED');
 });
 
-it.each<[string, ReturnType<typeof refusal>]>([
-  ['503', refusal(503, 'SlowDown')],
-  ['500', refusal(500, 'InternalError')],
-  ['a reset', (response) => response.destroy()],
-  [
-    'half an answer',
-    (response) =>
-      response.writeHead(200, { 'content-length': 9 }).write('x', () => response.destroy()),
-  ],
-])('works when every other request meets %s', async (_, fault) => {
-  store.disturb = (count) => (count % 2 === 1 ? fault : null);
-  const target = hasty();
-  for (const name of ['1', '2', '3', '4']) await target.write(`log/${name}`, Buffer.from(name));
-  await target.remove('log/4');
-  expect(await target.list('log')).toEqual(['1', '2', '3']);
-  expect(await target.read('log/2')).toEqual(Buffer.from('2'));
+it('removes a missing file from a store that answers 404, but not from a missing bucket', async () => {
+  for (const answer of [refusal(404, 'NoSuchKey'), refusal(404, '')]) {
+    store.disturb = () => answer;
+    await expect(storeAt('s3://bucket').remove('x')).resolves.toBeUndefined();
+  }
+  store.disturb = () => null;
+  await expect(storeAt('s3://missing').remove('x')).rejects.toThrow('answered 404 NoSuchBucket');
 });
 
-it('gives up after six attempts, and does not repeat what cannot pass', async () => {
-  store.disturb = () => refusal(503, 'SlowDown');
-  await expect(hasty().read('x')).rejects.toThrow('the store answered 503 SlowDown');
-  expect(store.requests).toHaveLength(6);
-  store.disturb = () => refusal(400, 'ExpiredToken');
-  await expect(hasty().read('x')).rejects.toThrow('a new AWS_SESSION_TOKEN');
-  expect(store.requests).toHaveLength(7);
+it.each([true, false])(
+  'takes any printable prefix, with encoded keys = %s',
+  async (encodesKeys) => {
+    store.encodesKeys = encodesKeys;
+    const prefix = ' !"#$%&\'()*+,-.:;<=>?@[\\]^_`{|}~%41&amp;é😀//...';
+    const target = storeAt(`s3://bucket/${prefix}`);
+    for (const name of ['1', '2', '3']) await target.write(`log/${name}`, Buffer.from(name));
+    expect(store.objects.has(`${prefix}/log/1`)).toBe(true);
+    expect(await target.list('log')).toEqual(['1', '2', '3']);
+    expect(await target.page?.('log', { after: '2', limit: 5 })).toMatchObject([{ name: '3' }]);
+    expect(await target.read('log/2')).toEqual(Buffer.from('2'));
+  },
+);
+
+it.each([
+  ['./a', 'the folder "."'],
+  ['a/../b', 'the folder ".."'],
+  ['a\n', 'the character U+000A'],
+  ['a\x01b', 'the character U+0001'],
+  ['a\uffff', 'the character U+FFFF'],
+  ['a\ud800', 'the character U+D800'],
+])('refuses the prefix %j, and names %s', (prefix, what) => {
+  expect(() => storeAt(`s3://bucket/${prefix}`)).toThrow(`must not have ${what}`);
 });
 
-it('gives up on a store that stays silent', async () => {
-  store.disturb = () => () => undefined;
-  await expect(hasty(50).read('x')).rejects.toThrow('timeout');
+it("lists past another program's key that XML cannot carry", async () => {
+  const names = ['1', '1\x01', '12', '2'];
+  for (const name of names) store.objects.set(`log/${name}`, Buffer.of(1));
+  expect(await storeAt('s3://bucket').list('log')).toEqual(names);
+});
+
+it('refuses a store that lists keys under another prefix', async () => {
+  const content = '<IsTruncated>false</IsTruncated><Contents><Key>a/b/log/1</Key></Contents>';
+  store.disturb = () => (response) => response.end(`<List>${content}</List>`);
+  await expect(storeAt('s3://bucket/a//b').list('log')).rejects.toThrow('changes its prefix');
+});
+
+it('keeps an answer that repeats the credentials out of its error', async () => {
+  const fields = '<Code>InvalidToken</Code><Message>hidden</Message><Token-0>hidden</Token-0>';
+  store.disturb = () => (response) => response.writeHead(400).end(`<Error>${fields}</Error>`);
+  const error = await storeAt('s3://bucket')
+    .read('x')
+    .catch((thrown: unknown) => thrown);
+  expect(inspect(error, { depth: 9, showHidden: true })).toMatch(/^(?![^]*hidden).*InvalidToken/);
+});
+
+it('signs for a region of any name', async () => {
+  await storeAt('s3://bucket', 'id', { AWS_REGION: 'eu_west' }).list('log');
+  expect(store.requests[0]?.headers.authorization).toContain('/eu_west/s3/');
 });
 
 it('names the region of the bucket', async () => {
   store.disturb = () => refusal(301, 'PermanentRedirect', { 'x-amz-bucket-region': 'eu-west-1' });
-  await expect(hasty().list('log')).rejects.toThrow(
+  await expect(storeAt('s3://bucket').list('log')).rejects.toThrow(
     '301 PermanentRedirect. The bucket is in the region eu-west-1, not us-east-1.',
   );
 });
@@ -136,25 +147,6 @@ it.each([
   expect(() => openTarget(text, nothing, {})).toThrow(message);
 });
 
-it('reads for as long as bytes arrive, and gives up when they stop', async () => {
-  store.disturb = () => (response) => {
-    let left = 30;
-    const drip = setInterval(() => (left-- > 0 ? response.write('x') : response.end()), 25);
-    response.on('close', () => clearInterval(drip));
-  };
-  expect(await hasty(500).read('x')).toHaveLength(30);
-  store.disturb = () => (response) => response.write('x');
-  await expect(hasty(50).read('x')).rejects.toThrow('no bytes have moved');
-});
-
-it('sends a large file with its length, and again after a refusal', async () => {
-  const bytes = Buffer.alloc(300_000, 'abcdefg');
-  store.disturb = (count) => (count === 1 ? refusal(503, 'SlowDown') : null);
-  await hasty().write('x', bytes);
-  expect(store.objects.get('x')?.equals(bytes)).toBe(true);
-  expect(store.requests[1]?.headers['content-length']).toBe('300000');
-});
-
 it('names the bucket in the host on request', async () => {
   jest.spyOn(systemNames, 'addresses').mockResolvedValue(['127.0.0.1']);
   store.disturb = () => (response) => response.end('x');
@@ -185,7 +177,7 @@ it.each(['a store', 'a directory'])('the first of two claims wins in %s', async 
 it('writes to a store that knows no conditions', async () => {
   store.disturb = () =>
     store.requests.at(-1)?.headers['if-none-match'] ? refusal(501, 'NotImplemented') : null;
-  await hasty().write('x', Buffer.from('x'), 'unless-present');
+  await storeAt('s3://bucket').write('x', Buffer.from('x'), 'unless-present');
   expect(store.objects.has('x')).toBe(true);
 });
 

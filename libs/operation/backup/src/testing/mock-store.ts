@@ -4,12 +4,15 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { AgedTarget } from './aged-target.ts';
 
-type Answer = (response: ServerResponse) => void;
+export type Answer = (response: ServerResponse) => void;
 
 /** They give a listing the size that it has in S3. */
 const details =
   '<LastModified>2027-01-01T00:00:00.000Z</LastModified>' +
   `<ETag>&quot;${'0'.repeat(32)}&quot;</ETag><Size>1000</Size>`;
+
+const inXml = (text: string) =>
+  text.replace(/["&'<>]/g, (one) => `&#${one.charCodeAt(0)};`).replace(/\p{Cc}/gu, '\ufffd');
 
 /** An answer with an error of S3. */
 export function refusal(status: number, code: string, headers = {}): Answer {
@@ -18,8 +21,8 @@ export function refusal(status: number, code: string, headers = {}): Answer {
 }
 
 /**
- * An S3-compatible store with the bucket `bucket` and the key `id`. It demands checksums, as a
- * bucket with Object Lock does.
+ * An S3-compatible store with the bucket `bucket` and the key `id`. It demands `Content-MD5`, as a
+ * bucket with Object Lock does, and rejects newer checksums, as many other stores do.
  */
 export class MockStore {
   readonly objects = new Map<string, Buffer>();
@@ -38,6 +41,8 @@ export class MockStore {
   /** May answer a request in place of the store. It gets the number of the request, from 1. */
   disturb: (count: number) => Answer | null = () => null;
   readonly #server = createServer((request, response) => void this.#receive(request, response));
+  /** Otherwise it ignores `encoding-type`, and escapes keys only as far as XML can. */
+  encodesKeys = true;
   endpoint = '';
   /** It has the bucket's files in place of `objects`. */
   history: AgedTarget | null = null;
@@ -67,6 +72,9 @@ export class MockStore {
     const key = path.join('/');
     if (!headers.authorization?.includes('Credential=id/')) return refusal(403, 'AccessDenied');
     if (bucket !== 'bucket') return refusal(404, 'NoSuchBucket');
+    if (Object.keys(headers).some((name) => /^x-amz-(?:.*checksum|trailer)/.test(name))) {
+      return refusal(501, 'NotImplemented');
+    }
     if (key === '') {
       const list = await this.#list(searchParams);
       return (response) => response.end(list);
@@ -74,7 +82,8 @@ export class MockStore {
     if (method === 'GET') {
       if (this.archived.has(key)) return refusal(403, 'InvalidObjectState');
       const found = this.history ? await this.history.read(key) : this.objects.get(key);
-      return found ? (response) => response.end(found) : refusal(404, 'NoSuchKey');
+      if (!found) return refusal(404, 'NoSuchKey');
+      return (response) => response.setHeader('etag', '"0"').end(found);
     }
     if (headers['if-none-match'] === '*' && this.objects.has(key)) {
       return refusal(412, 'PreconditionFailed');
@@ -103,18 +112,23 @@ export class MockStore {
   }
 
   async #list(query: URLSearchParams): Promise<string> {
-    const after = query.get('continuation-token') ?? query.get('start-after') ?? '';
+    const token = Buffer.from(query.get('continuation-token') ?? '', 'base64').toString();
+    const after = token || (query.get('start-after') ?? '');
+    const isEncoded = this.encodesKeys && query.get('encoding-type') === 'url';
     const limit = Math.min(this.pageSize, Number(query.get('max-keys')));
     const names = await this.#keys(query.get('prefix') ?? '', after, limit + 1);
     const scanned = names.slice(0, limit);
     const page = scanned.filter((name) => this.markers?.has(name) !== true);
     const contents = page.map((name) => {
       const kind = this.archived.has(name) ? 'GLACIER' : 'STANDARD';
-      return `<Contents><Key>${name}</Key>${details}<StorageClass>${kind}</StorageClass></Contents>`;
+      const key = isEncoded ? encodeURIComponent(name).replaceAll('%20', '+') : inXml(name);
+      return `<Contents><Key>${key}</Key>${details}<StorageClass>${kind}</StorageClass></Contents>`;
     });
     const isTruncated = names.length > page.length && page.length === scanned.length;
-    const more = isTruncated ? `<NextContinuationToken>${page.at(-1)}</NextContinuationToken>` : '';
+    const next = Buffer.from(page.at(-1) ?? '').toString('base64');
+    const more = isTruncated ? `<NextContinuationToken>${next}</NextContinuationToken>` : '';
+    const encoding = isEncoded ? '<EncodingType>url</EncodingType>' : '';
     const content = `<IsTruncated>${isTruncated}</IsTruncated>${contents.join('')}${more}`;
-    return `<ListBucketResult>${content}</ListBucketResult>`;
+    return `<ListBucketResult>${content}${encoding}</ListBucketResult>`;
   }
 }

@@ -19,15 +19,9 @@ export async function recordKey(target: BackupTarget, nextIndex: LogIndex): Prom
 }
 
 /** The ids of the keys that the oldest checkpoint and all later files need, the newest first. */
-export async function neededKeys(target: BackupTarget, oldestIndex: LogIndex): Promise<string[]> {
+export async function neededKeyIds(target: BackupTarget, oldestIndex: LogIndex): Promise<string[]> {
   const changes = await changesIn(target);
   const first = changes.findLastIndex(({ index }) => index <= oldestIndex);
-  return [
-    ...new Set(
-      changes
-        .slice(Math.max(0, first))
-        .map(({ id }) => id)
-        .reverse(),
-    ),
-  ];
+  const ids = changes.slice(Math.max(0, first)).map(({ id }) => id);
+  return [...new Set(ids.reverse())];
 }

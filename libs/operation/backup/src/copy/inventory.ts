@@ -111,7 +111,7 @@ export class Inventory {
       lost: [
         ...this.log.lost,
         ...all.filter((one) => !isListed(one) || this.#damaged.has(one.index)).map(checkpointPath),
-        ...[...this.#lostPieces.keys()].map(dataPath),
+        ...this.#lostPieces.keys().map(dataPath),
       ],
     };
   }

@@ -95,7 +95,7 @@ export class RestoreCheck {
 
   async #gapError({ target }: PagedReader, index: LogIndex) {
     const prefix = `${logFolder}/${namePrefix(index)}-`;
-    const own = [...this.#ownPieces].find((path) => path.startsWith(prefix));
+    const own = this.#ownPieces.values().find((path) => path.startsWith(prefix));
     if (own !== undefined && (await target.read(own)) !== null)
       return listingError(target.name, own);
     return damagedError(own ?? `${prefix}*`, 'is missing');

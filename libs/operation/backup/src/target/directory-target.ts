@@ -39,14 +39,10 @@ export class DirectoryTarget implements BackupTarget {
 
   read(path: string): Promise<Buffer | null> {
     return this.#run(`cannot be read (${path})`, async (allow) => {
-      const file = await this.#find(path, (place) => open(place, 'r'));
+      await using file = await this.#find(path, (place) => open(place, 'r'));
       if (file === null) return null;
-      try {
-        allow((await file.stat()).size);
-        return await file.readFile();
-      } finally {
-        await file.close();
-      }
+      allow((await file.stat()).size);
+      return await file.readFile();
     });
   }
 

@@ -11,7 +11,7 @@ const underWay = new Set<{ readonly beganMs: number }>();
  * `process.exit` would wait for it.
  */
 export function isDirectoryStuck(): boolean {
-  return [...underWay].some(({ beganMs }) => performance.now() - beganMs >= stuckMs);
+  return underWay.values().some(({ beganMs }) => performance.now() - beganMs >= stuckMs);
 }
 
 /** @param allow extends the time limit for moving this many bytes */

@@ -12,6 +12,9 @@ export const credentialVariables = {
   AWS_SECRET_ACCESS_KEY: credentials.secretKey,
 };
 
+/** Every store has this bucket. Tests share it, because SeaweedFS has volumes for only a dozen. */
+export const plainBucket = 'plain';
+
 export interface StoreKind {
   readonly name: string;
   readonly program: 'minio' | 'weed';
@@ -100,7 +103,7 @@ export class ObjectStore {
     store.process.stdout.resume();
     store.process.stderr.resume();
     // SeaweedFS serves its first bucket at once, but blocks writes to others for its first 15 s.
-    for (const bucket of ['first-probe', 'second-probe'])
+    for (const bucket of ['first', plainBucket])
       await waitUntil(`${kind.name} takes a file`, () => store.#takesFile(bucket));
     return store;
   }

@@ -9,7 +9,7 @@ import { isBackup } from '../releases/stored-cluster.ts';
 import type { Kind } from '../releases/stored-cluster.ts';
 import { keyFor, kindsIn } from '../releases/stored-data.ts';
 import { answersOf, readState } from '../releases/stored-state.ts';
-import { credentialVariables } from './object-stores.ts';
+import { credentialVariables, plainBucket } from './object-stores.ts';
 import type { ObjectStore } from './object-stores.ts';
 
 interface RecordedBackup {
@@ -27,10 +27,9 @@ export const recordedBackups: readonly RecordedBackup[] = releases.flatMap(({ nu
 /** Uploads a backup and restores it. Rejects unless a node then gives the recorded answers. */
 export function checkRestore(store: ObjectStore, { number, kind }: RecordedBackup): Promise<void> {
   return inTemporaryFolder(async (folder) => {
-    const bucket = `${kind}-${number.replaceAll('.', '-')}`;
+    const prefix = `${number}/${kind}`;
     await unpack(join(recordOf(number), kind), folder);
-    await store.createBucket(bucket, false);
-    await upload(store, bucket, join(folder, kind));
+    await upload(store, prefix, join(folder, kind));
 
     const expected = readState(join(recordOf(number), `${kind}.jsonl`));
     const clock = clockForChecking(expected);
@@ -38,7 +37,7 @@ export function checkRestore(store: ObjectStore, { number, kind }: RecordedBacku
     try {
       const env = { ...clock, ...credentialVariables, ...(await keyFor(kind, folder)) };
       const flags = [`--endpoint=${store.endpoint}`, `--data-dir=${cluster.directory}`];
-      const args = [serverProgram, 'restore', `s3://${bucket}`, ...flags];
+      const args = [serverProgram, 'restore', `s3://${plainBucket}/${prefix}`, ...flags];
       await succeeds(runProgram(process.execPath, args, { env }));
       cluster.node(0).variables = clock;
       await cluster.launch();
@@ -49,12 +48,12 @@ export function checkRestore(store: ObjectStore, { number, kind }: RecordedBacku
   });
 }
 
-async function upload(store: ObjectStore, Bucket: string, folder: string): Promise<void> {
+async function upload(store: ObjectStore, prefix: string, folder: string): Promise<void> {
   for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;
     const file = join(entry.parentPath, entry.name);
     // A store has the files of each tree in its flat folder.
-    const Key = relative(folder, file).replace(/\.d\/.*\//, '/');
-    await store.client.putObject({ Bucket, Key, Body: await readFile(file) });
+    const Key = `${prefix}/${relative(folder, file).replace(/\.d\/.*\//, '/')}`;
+    await store.client.putObject({ Bucket: plainBucket, Key, Body: await readFile(file) });
   }
 }

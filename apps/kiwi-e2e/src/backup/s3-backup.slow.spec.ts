@@ -14,7 +14,13 @@ import {
   waitUntil,
 } from '@kiwi/test-cluster';
 import { findProgram, inSoak, needs } from '@kiwi/test-needs';
-import { credentials, credentialVariables, ObjectStore, storeKinds } from './object-stores.ts';
+import {
+  credentials,
+  credentialVariables,
+  ObjectStore,
+  plainBucket,
+  storeKinds,
+} from './object-stores.ts';
 import type { StoreKind } from './object-stores.ts';
 import { checkRestore, recordedBackups } from './recorded-backups.ts';
 
@@ -140,10 +146,9 @@ async function isRestorableOrFails(): Promise<void> {
 
 /** The store checks the signature of each request, and escapes the keys in its own way. */
 async function takesAnyPrefix(): Promise<void> {
-  await store.createBucket('prefixes', false);
   const access = { endpoint: store.endpoint, region: '', ...credentials };
   for (const prefix of ["kiwi(eu)/o'x*!", 'a"b<&>', 'a +=%41~:?#é😀', '$,;@[]^`{|}']) {
-    const target = openTarget(`s3://prefixes/${prefix}`, access, {});
+    const target = openTarget(`s3://${plainBucket}/${prefix}`, access, {});
     for (const name of ['1.gz', '2.gz', '3.gz'])
       await target.write(`log/${name}`, Buffer.from(name));
     await target.remove('log/3.gz');
@@ -154,7 +159,7 @@ async function takesAnyPrefix(): Promise<void> {
   }
 }
 
-/** The oldest and the newest. All are restored from a directory in another spec. */
+/** The oldest and the newest. The soak restores all. */
 const sampledBackups = recordedBackups.filter((_, i, all) => i === 0 || i === all.length - 1);
 
 const stores = new Map<StoreKind, Promise<ObjectStore>>();

@@ -10,7 +10,7 @@ import { sdk } from './aws-sdk.ts';
 /** An upload shows its progress in steps of this size. */
 const stepBytes = 64 * 1024;
 
-export interface Answer {
+interface Answer {
   readonly statusCode: number;
   readonly headers: Record<string, string>;
   readonly pieces: readonly Buffer[];

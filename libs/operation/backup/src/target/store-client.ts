@@ -61,7 +61,7 @@ function simplifyRequests(client: S3Client): void {
   client.middlewareStack.add(
     (next) => (args) => {
       const { headers, query } = args.request as HttpRequest;
-      // The SDK would hash a whole upload at once, while the node's clients wait. Its MD5 is signed.
+      // The SDK would hash a whole upload at once, while clients wait. Its MD5 is signed.
       headers['x-amz-content-sha256'] = 'UNSIGNED-PAYLOAD';
       // This parameter only repeats the operation, and another store need not know it.
       delete query['x-id'];

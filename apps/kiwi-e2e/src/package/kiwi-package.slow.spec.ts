@@ -15,7 +15,7 @@ beforeAll(async () => {
   project = await EmptyProject.create();
   const ofOthers = [...Object.keys(manifest.dependencies), 'ioredis', 'vitest'];
   await project.install(pack(['kiwi'], project.folder), ofOthers);
-}, 180_000);
+});
 afterAll(() => project.remove());
 
 const fileOfRepository = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -104,14 +104,14 @@ describe('the package kiwi, installed from its tarball in an empty project', () 
     const ended = new Promise((resolve) => server.once('exit', resolve));
     server.kill('SIGTERM');
     expect(await ended).toBe(0);
-  }, 60_000);
+  });
 });
 
 describe('Kiwi inside a program of that project', () => {
   it('runs the first example of its page, prints nothing, and lets the process end', async () => {
     await project.write('first.mjs', firstExample(fileOfRepository('docs/using/embedding.md')));
     expect(project.node('first.mjs')).toBe('hello\n');
-  }, 60_000);
+  });
 
   it('neither changes its host nor takes settings from it', async () => {
     await project.write('host.cjs', fileOfRepository('apps/kiwi-e2e/src/package/host.cjs'));
@@ -120,19 +120,19 @@ describe('Kiwi inside a program of that project', () => {
     for (const stream of [host.stdout, host.stderr]) stream.on('data', (text) => (output += text));
     const status = await new Promise((resolve) => host.once('close', resolve));
     expect({ output, status }).toEqual({ output: '', status: 0 });
-  }, 60_000);
+  });
 
   it('passes the example for node:test', async () => {
     const name = 'failover.test.mjs';
     await project.write(name, fileOfRepository(`examples/testing/${name}`));
     expect(project.node('--test', '--test-reporter=tap', name)).toMatch(/^# pass 2$/m);
-  }, 60_000);
+  });
 
   it('ends after SHUTDOWN, although nobody closes the node', () => {
     const code = `const { port } = await (await import('kiwi')).startKiwi();
       (await import('node:net')).connect(port, '127.0.0.1').resume().end('SHUTDOWN\\r\\n');`;
     expect(project.node('--input-type=module', '-e', code)).toBe('');
-  }, 60_000);
+  });
 
   it('has types for ES modules and for CommonJS', async () => {
     const code = `import { startCluster, startKiwi } from 'kiwi';
@@ -143,7 +143,7 @@ void startKiwi({ port: '7379' });
 `;
     for (const file of ['types.mts', 'types.cts']) await project.write(file, code);
     await expect(project.compile('types.mts', 'types.cts')).resolves.toBeUndefined();
-  }, 60_000);
+  });
 });
 
 describe('on a Node.js older than its package allows', () => {
@@ -197,7 +197,7 @@ describe('Kiwi keeps its own timers and clock', () => {
       );
       expect(project.node('--test-reporter=tap', `${way}.node.cjs`)).toMatch(/^# pass 3$/m);
     }
-  }, 120_000);
+  });
 
   it('in Jest, which passes its example and needs a flag only for import', async () => {
     await copyExample('jest.test.cjs', 'example.require.cjs');
@@ -221,7 +221,7 @@ describe('Kiwi keeps its own timers and clock', () => {
         openHandles: [],
       });
     }
-  }, 120_000);
+  });
 
   it('in Vitest, which passes its example', async () => {
     await copyExample('vitest.test.mjs');
@@ -236,5 +236,5 @@ describe('Kiwi keeps its own timers and clock', () => {
     project.node('node_modules/vitest/vitest.mjs', ...args, '--outputFile=report.json');
     const report = await project.read('report.json');
     expect(JSON.parse(report)).toMatchObject({ success: true, numPassedTests: 4 });
-  }, 120_000);
+  });
 });

@@ -7,7 +7,7 @@ import { roundOf } from './soak-steps.ts';
 
 const stepNames = ['model' as const, ...namesOf(roundOf(0, false))];
 
-/** CONTRIBUTING.md explains the options. */
+/** docs/contributing/soak.md explains the options. */
 export function parseSoakOptions() {
   const text = (value: string) => ({ type: 'string', default: value }) as const;
   const { values } = parseArgs({

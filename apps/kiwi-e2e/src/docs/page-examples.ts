@@ -17,7 +17,7 @@ const blockPattern = /^(?:```(ts|js)|<!-- (before|after|prints|continues))\s(.*?
 const statedOutput = /(?<=^ *console\.log\(.*\); \/\/ => ).*/gm;
 const statedValue = /^(?! *console\.log)( *const (\w+) = )?(.+); \/\/ => (.+?)(?: \([^()]*\))?$/gm;
 
-/** Turns the code of a page into programs. CONTRIBUTING.md explains the marks in a page. */
+/** Turns the code of a page into programs. docs/contributing/readme-examples.md has its marks. */
 export function examplesOf(path: string, name: string): Example[] {
   return groupsOf(blocksOf(readFileSync(path, 'utf8'))).map((blocks, i) => {
     // Each line keeps its number, so that an error points into the page.

@@ -1,6 +1,6 @@
 /** The release that this process announces to its peers. Patch releases do not differ for them. */
 export const ownRelease = '2.0';
-/** Only consecutive releases work together. Each release raises this; see CONTRIBUTING.md. */
+/** Only consecutive releases work together. Each raises this: docs/contributing/releases.md. */
 export const previousRelease = '1.4';
 
 interface Peer {

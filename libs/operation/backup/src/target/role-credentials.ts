@@ -77,7 +77,7 @@ function container(env: Environment): Issuer | null {
   return async () => ask("the container's agent", providerWith(file ? await tokenIn(file) : token));
 }
 
-/** The SDK's own cache gives up valid credentials after a refusal, and goes on with expired ones. */
+/** The SDK's own cache drops valid credentials after a refusal, and goes on with expired ones. */
 function cached(issuer: Issuer): CredentialSource {
   let known: Session | null = null;
   let expiresMs = 0;

@@ -6,8 +6,10 @@ import { AgedTarget } from '@kiwi/backup/testing';
 import type { MockStore } from '@kiwi/backup/testing';
 import { encodeClockEntry } from '@kiwi/state-machine';
 import { kiwiCommand } from '@kiwi/test-cluster';
+import { at } from '../../common/lists.ts';
 import { freePort } from '../common/ports.ts';
 import { Server } from '../common/server.ts';
+import { copyEmptyCheckpoint } from './empty-checkpoint.ts';
 
 export const credentials = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' };
 
@@ -27,8 +29,11 @@ export async function agedNode(store: MockStore, place: string, hours: number) {
   store.history = new AgedTarget({ clusterId: 'old', hours, endMs: Date.now(), dataOf });
   const names = await store.history.list('checkpoints');
   await store.history.remove(`checkpoints/${names.at(-1)}`);
-  const record = { format: 1, clusterId: 'old', files: [] };
-  await store.history.write(`checkpoints/${names.at(-2)}`, Buffer.from(JSON.stringify(record)));
+  const name = at(names, -2);
+  const index = Number.parseInt(name, 10);
+  const files = await copyEmptyCheckpoint(index, join(place, 'checkpoint'), store.history);
+  const record = { format: 1, clusterId: 'old', files };
+  await store.history.write(`checkpoints/${name}`, Buffer.from(JSON.stringify(record)));
   const target = 's3://bucket';
   const endpoint = store.endpoint;
   await kiwi('restore', target, `--endpoint=${endpoint}`, `--data-dir=${directory}`);

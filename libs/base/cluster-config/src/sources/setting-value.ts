@@ -76,15 +76,19 @@ function refuseUndecoded(setting: Setting, origin: Origin, findings: Findings): 
  * exactly this form.
  */
 function checkPassword(setting: Setting, text: string, origin: Origin, findings: Findings): void {
-  const oddity =
-    text === '***'
-      ? 'this is how --print-config hides a password, not the password'
-      : /\p{Cc}/u.test(text)
-        ? 'the password contains a control character, such as a line break'
-        : unquoted(text.trim()) !== text
-          ? 'the password begins and ends with a blank or a quote'
-          : null;
+  const oddity = oddityOf(text);
   if (oddity !== null) findings.notice(origin.label, setting.path, oddity);
+}
+
+function oddityOf(password: string): string | null {
+  if (password === '***') return 'this is how --print-config hides a password, not the password';
+  if (/\p{Cc}/u.test(password))
+    return 'the password contains a control character, such as a line break';
+  if (unquoted(password.trim()) !== password)
+    return 'the password begins and ends with a blank or a quote';
+  if (withPlainSpaces(password).normalize() !== password)
+    return 'the password contains a no-break space, an invisible character or a separate accent';
+  return null;
 }
 
 /** The value if the text is valid for the setting's type and range, else null. */

@@ -42,3 +42,9 @@ it('A value of the environment that is not in UTF-8 is refused', () => {
     'KIWI_REQUIREPASS: server.requirepass: the value is not in UTF-8',
   );
 });
+
+it.each(['a\u00A0b', 'gru\u0308n'])('The password %j is kept, with a notice', (password) => {
+  const { server, notices } = parse(Buffer.from(`requirepass "${password}"`));
+  expect(server.requirepass).toBe(password);
+  expect(notices).toEqual([expect.stringContaining('my.conf:1: server.requirepass: the password')]);
+});

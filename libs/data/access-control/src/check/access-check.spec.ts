@@ -96,6 +96,7 @@ describe('An ACL file', () => {
     ['user a on ~b\xfcro:*', 'users.acl:2 is not in UTF-8'],
     ['user a on >pw\t~*', 'users.acl:2 has a tab or a no-break space'],
     ['user a on ~k\xc2\xa0+get', 'users.acl:2 has a tab or a no-break space'],
+    ['user a on >gru\xcc\x88n', 'users.acl:2 has a password with separate accents'],
     ['u\0s\0e\0r\0', 'users.acl is not in UTF-8, but probably in UTF-16'],
   ])('with the line "%s" has one fault that names the place', (line, fault) => {
     const { faults } = parseUserFile(`user first off\n${line}\n`, 'users.acl', rulesCheck);

@@ -60,9 +60,13 @@ function typingFaults(lines: readonly string[], users: readonly User[], fileName
 
 /** Each would silently give a password or a pattern that matches no client's. */
 function typingFault(line: string): string | null {
-  if (!isUtf8(Buffer.from(line, 'latin1'))) return 'is not in UTF-8; save it as UTF-8';
-  const hasOddSpace = /\xc2\xa0| >[^ ]*\t/.test(line);
-  return hasOddSpace ? 'has a tab or a no-break space; separate rules by plain spaces' : null;
+  const bytes = Buffer.from(line, 'latin1');
+  if (!isUtf8(bytes)) return 'is not in UTF-8; save it as UTF-8';
+  const text = bytes.toString();
+  if (/\u00A0| >[^ ]*\t/.test(text))
+    return 'has a tab or a no-break space; separate rules by plain spaces';
+  const isDecomposed = text.match(/ >[^ ]*/g)?.some((rule) => rule !== rule.normalize()) === true;
+  return isDecomposed ? 'has a password with separate accents; retype it, or give its #hash' : null;
 }
 
 /** The same for lines that are divided into words. */

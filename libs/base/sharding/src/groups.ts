@@ -3,7 +3,7 @@ import type { ClusterMap, ShardRecord } from './cluster-map.ts';
 import { memberIdOn } from './member-id.ts';
 
 /** A group that shard 0 has founded. */
-export interface FoundedGroup {
+interface FoundedGroup {
   readonly generation: number;
   /** The machines of its first voters, in ascending order. */
   readonly founders: readonly number[];

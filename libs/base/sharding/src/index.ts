@@ -18,7 +18,7 @@ export {
 } from './cluster-map.ts';
 export type { ClusterMap, Machine, ShardMember, ShardRecord, Switchover } from './cluster-map.ts';
 export { dueMemberOf, foundingRecord, withGroups } from './groups.ts';
-export type { FoundedGroup, Groups } from './groups.ts';
+export type { Groups } from './groups.ts';
 export { hotShards, outliers } from './hot-shards.ts';
 export {
   nextHandOver,

@@ -30,7 +30,6 @@ export { isLogFeature, logFeatures, newLogFeatures } from '@kiwi/commands';
 export type { LogFeature } from '@kiwi/commands';
 export { ClusterIdentity } from './cluster-identity.ts';
 export { EffectStream } from './effects/effect-stream.ts';
-export type { StoredEffectStream } from './effects/effect-stream.ts';
 export { readOnlyReplica } from './scripts/callable-commands.ts';
 export type { FollowedPiece, StoredFollowing, StreamPosition } from './following/followed-redis.ts';
 export type { ExecutionObserver } from './execution-observer.ts';
@@ -64,7 +63,7 @@ export type {
 } from './state-view.ts';
 export { uploadBytesMax } from './sessions/uploads.ts';
 export { planPhases } from './resharding/plan.ts';
-export type { Plan, PlanPhase, StoredResharding } from './resharding/plan.ts';
+export type { Plan, PlanPhase } from './resharding/plan.ts';
 export type { StoredUpload } from './sessions/uploads.ts';
 export { killErrorOf } from './scripts/script-control.ts';
 export type { KillOutcome, RunningScript } from './scripts/script-control.ts';
@@ -72,7 +71,6 @@ export { ScriptEngine } from './scripts/script-engine.ts';
 export type { LocalScripting } from './scripts/script-surroundings.ts';
 export type { ScriptCallObserver } from './scripts/script-commands-host.ts';
 export { scriptKinds } from './scripts/script-store.ts';
-export type { StoredScript } from './scripts/script-store.ts';
 export { accessRevoked, revocationBytesMax, Revocations, stampOf } from './users/revocations.ts';
 export type { Revocation, StoredRevocations } from './users/revocations.ts';
 export { noStamp } from './entry/prefix-frames.ts';
@@ -83,13 +81,12 @@ export type { FeedOutline, FeedOutlines } from './feeds/feed-outline.ts';
 export { fedKeys } from './batches/fed-keys.ts';
 export { homeName, readHomeName } from './blocking/presence.ts';
 export type { Answers } from './blocking/presence.ts';
-export type { Reservation } from './blocking/reservations.ts';
-export type { StoredTaken, Taken } from './blocking/taken-elements.ts';
+export type { Taken } from './blocking/taken-elements.ts';
 export type { BlockOutcome, LocalWaiters, Pop } from './blocking/wake-blocked-clients.ts';
 export { observedKeyBytes } from './sessions/watches.ts';
 export { waitingBytes } from './blocking/waiters.ts';
 export type { StoredWaiter } from './blocking/waiters.ts';
-export type { Incarnation, StoredWatch, StoredWatchedKey } from './sessions/watches.ts';
+export type { Incarnation, StoredWatchedKey } from './sessions/watches.ts';
 export {
   commonSlot,
   databasesOf,
@@ -106,7 +103,7 @@ export { onceArguments } from './shards/once-frame.ts';
 export { fenceArguments, fenceFrame, readFence } from './shards/fence-command.ts';
 export type { Fence } from './shards/fence-command.ts';
 export { retryWindowMs, keptMs as receiptsKeptMs } from './shards/receipts.ts';
-export type { StoredReceipts, Ticket } from './shards/receipts.ts';
+export type { Ticket } from './shards/receipts.ts';
 export { describedUser, userDescribedBy } from './scripts/described-user.ts';
 export { waitAofArguments, waitArguments } from './scripts/script-info.ts';
 export {
@@ -125,7 +122,6 @@ export type { DigestCursor, DigestedState, DigestStep } from './digest/digest-st
 export { prefetchCommand } from './disk/entry-prefetcher.ts';
 export type { CapacityMeasurement } from './entry/control-entries.ts';
 export { unlimitedBytes } from './memory/logged-capacity.ts';
-export type { StoredCapacity } from './memory/logged-capacity.ts';
 export { narrowedRead } from './moves/narrowed-read.ts';
 export type { OutgoingMove, StoredSlots } from './moves/stored-slots.ts';
 export { errorOfOutcome } from './indexes/catalog-outcome.ts';

@@ -19,7 +19,7 @@ export interface StoredFeeds {
 }
 
 /** How the shards divide the feeds. */
-export interface FeedLayout {
+interface FeedLayout {
   /** The part that this shard has of a feed in a database. Null if it has the whole feed. */
   partOf(db: number): number | null;
   /** The number of parts of a feed that is not whole. That of shard 0 counts. */

@@ -1,4 +1,3 @@
-// oxlint-disable-next-line no-restricted-imports -- a checksum is a pure function
 import { crc32 } from 'node:zlib';
 import { constant, finish, get, getGlobal, isEqual, subtract, webAssembly, when } from '@kiwi/wasm';
 import type { WasmModule } from '@kiwi/wasm';

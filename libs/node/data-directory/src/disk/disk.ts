@@ -42,7 +42,7 @@ interface FileStatus {
   readonly version: string;
 }
 
-export interface ReplaceOptions {
+interface ReplaceOptions {
   /** The file is the operator's. It keeps its permissions, and several processes may replace it. */
   readonly isShared?: boolean;
 }

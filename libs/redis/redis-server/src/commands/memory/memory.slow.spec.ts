@@ -86,7 +86,8 @@ describe('kiwi-storage-memory-bytes', () => {
 describe('while eviction is behind', () => {
   function setBehind(value: boolean): void {
     const { memory } = server.redis.context.coordinator;
-    Object.defineProperty(memory, 'isOverloaded', { value, configurable: true });
+    // The guard's own verdicts must not replace it.
+    Object.defineProperty(memory, 'isOverloaded', { get: () => value, set: () => undefined });
   }
 
   it('a large write waits, while reads and small writes go on', async () => {

@@ -77,7 +77,7 @@ export async function assembleAdministration(
     new ConsoleView({ nodeId: cluster.nodeId, admin: adminView, metrics, redis, access, shard }),
     world.clock,
   );
-  audit.onRecord = (name, fields) => console.happened(name, fields);
+  audit.onRecord((name, fields) => console.happened(name, fields));
   const pinning = new ClusterPinning({
     ...components,
     processes,

@@ -1,3 +1,4 @@
+import { hook } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { auditEvents } from './log-event-table.ts';
 
@@ -80,8 +81,7 @@ type AuditEvent = keyof typeof auditEvents.warn | keyof typeof auditEvents.info;
  */
 export class AuditLog {
   /** Called for each record, after it was logged. */
-  onRecord: <Name extends keyof AuditEvents>(name: Name, fields: AuditEvents[Name]) => void = () =>
-    undefined;
+  readonly onRecord = hook<AuditEvent, object>();
   readonly #logger: Logger;
 
   constructor(logger: Logger) {
@@ -91,6 +91,6 @@ export class AuditLog {
   record<Name extends AuditEvent>(name: Name, fields: AuditEvents[Name]): void {
     if (name in auditEvents.warn) this.#logger.warn(name, { ...fields });
     else this.#logger.info(name, { ...fields });
-    this.onRecord(name, fields);
+    this.onRecord.emit(name, fields);
   }
 }

@@ -86,8 +86,12 @@ describe('kiwi-storage-memory-bytes', () => {
 describe('while eviction is behind', () => {
   function setBehind(value: boolean): void {
     const { memory } = server.redis.context.coordinator;
-    // The guard's own verdicts must not replace it.
-    Object.defineProperty(memory, 'isOverloaded', { get: () => value, set: () => undefined });
+    Object.defineProperty(memory, 'isOverloaded', {
+      get: () => value,
+      set() {
+        // The guard's own verdicts must not replace it.
+      },
+    });
   }
 
   it('a large write waits, while reads and small writes go on', async () => {

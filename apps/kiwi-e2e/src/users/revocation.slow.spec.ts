@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { ErrorReply, RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { KiwiCluster, secretFlag, waitUntil } from '@kiwi/test-cluster';
+import { KiwiCluster, runProgram, secretFlag, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
-import { inSoak } from '@kiwi/test-needs';
+import { inSoak, needs } from '@kiwi/test-needs';
 import { Links } from '../partition/links.ts';
 
 /** Errors are their first words, and a connection that ends in place of a reply is `closed`. */
@@ -77,3 +77,44 @@ it.each(inSoak([1, 2], [1]))(
     }
   },
 );
+
+needs(it, 'grpcurl')('a revocation is acknowledged only when every shard has it', async () => {
+  const cluster = await KiwiCluster.prepared(1, ['--shards=2', '--requirepass=pw']);
+  const { port, ports } = cluster.node(0);
+  const overGrpc = async (at: number) => {
+    const login = ['-H', `authorization: Basic ${btoa('bob:pw')}`];
+    const call = ['-d', '{"node_id": 9}', `127.0.0.1:${at}`, 'kiwi.admin.v1.Admin/RemoveNode'];
+    const { output } = await runProgram('grpcurl', ['-plaintext', ...login, ...call]);
+    return /Code: (\w+)/.exec(output)?.[1];
+  };
+  const clients: RespClient[] = [];
+  const connect = async (at: number) => {
+    const client = await RespClient.connect({ port: at });
+    clients.push(client);
+    expect(await ask(client, 'AUTH default pw')).toBe('OK');
+    return client;
+  };
+  try {
+    await cluster.launch();
+    const admin = await connect(port);
+    const acknowledged = (call: string) =>
+      waitUntil(call, async () => /^(?:OK|\d)$/.test(String(await ask(admin, call))));
+    await acknowledged('ACL SETUSER bob on >pw ~* +@all');
+    for (const at of ports) expect(await overGrpc(at)).toBe('NotFound');
+
+    const info = await ask(await connect(port + 1), 'INFO server');
+    const secondShard = Number(/process_id:(\d+)/.exec(String(info))?.[1]);
+    process.kill(secondShard, 'SIGSTOP');
+    expect(await ask(admin, 'ACL DELUSER bob')).toBe('INDETERMINATE');
+    cluster.node(0).signal('SIGCONT');
+
+    await acknowledged('ACL DELUSER bob');
+    for (const at of ports) {
+      expect(await ask(await connect(at), 'AUTH bob pw')).toBe('WRONGPASS');
+      expect(await overGrpc(at)).toBe('Unauthenticated');
+    }
+  } finally {
+    await Promise.all(clients.map((client) => client.close()));
+    await cluster.destroy();
+  }
+});

@@ -47,6 +47,7 @@ describe('administration', () => {
       nodeId: 2,
       directoryId: expect.stringMatching(/^[1-9]\d*$/),
       offersCheckpoint: true,
+      acceptsStandbys: true,
       size: {
         memoryBytes: expect.stringMatching(/^[1-9]\d+$/),
         processBytes: expect.stringMatching(/^[1-9]\d+$/),

@@ -183,7 +183,7 @@ export class ShardNode implements ShardNetwork {
     );
     this.member = new OwnMember(start, this.peers);
     this.groups = new LoggedGroups(this.peers, () => this.#components.coordinator, logger, clock);
-    this.bootstrap = new FoundingAgreement(start, this.peers);
+    this.bootstrap = new FoundingAgreement(start, this.peers, clock);
     this.users = new UsersCopy(this.peers, clock, () => this.copies.spread(revocationsKind));
     this.#moves = new SlotService(this, clock, logger, moveLimits);
     this.feedMoves = new FeedMoves(this.peers, this.slots);

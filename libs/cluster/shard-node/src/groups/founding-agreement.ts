@@ -1,4 +1,5 @@
 import type { Configuration } from '@kiwi/cluster-config';
+import type { Clock } from '@kiwi/kernel';
 import type { ShardBootstrap } from '@kiwi/membership';
 import { foundingCountOf, machinesOf } from '@kiwi/sharding';
 import { describe } from '../describe.ts';
@@ -6,6 +7,9 @@ import type { StartMessage } from '../process-messages.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 
 type Peers = Pick<ShardPeers, 'map' | 'call' | 'merge' | 'recordOf'>;
+
+/** Raft asks at every tick, and each failed call has cost a new connection. */
+const retryMs = 100;
 
 /**
  * A founder takes the number of shards and the pinned databases from its own settings. They may be
@@ -17,10 +21,13 @@ export class FoundingAgreement implements ShardBootstrap {
   readonly cluster: Configuration['cluster'];
   readonly #start: StartMessage;
   readonly #peers: Peers;
-  /** The machines that were asked, with whether they have answered. */
-  readonly #asked = new Map<number, boolean>();
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #answered = new Set<number>();
+  /** When each machine may be asked again. It is infinite during a call and after its answer. */
+  readonly #dueMs = new Map<number, number>();
 
-  constructor(start: StartMessage, peers: Peers) {
+  constructor(start: StartMessage, peers: Peers, clock: Pick<Clock, 'now'>) {
+    this.#clock = clock;
     this.#start = start;
     this.#peers = peers;
     this.cluster = start.configuration.cluster;
@@ -53,18 +60,18 @@ export class FoundingAgreement implements ShardBootstrap {
   }
 
   #hasAnswered(machine: number): boolean {
-    if (!this.#asked.has(machine)) void this.#ask(machine);
-    return this.#asked.get(machine) === true;
+    if (this.#clock.now() >= (this.#dueMs.get(machine) ?? -Infinity)) void this.#ask(machine);
+    return this.#answered.has(machine);
   }
 
   async #ask(machine: number): Promise<void> {
-    this.#asked.set(machine, false);
+    this.#dueMs.set(machine, Infinity);
     try {
       const process = { machine, shard: this.#start.shard };
       this.#peers.merge((await this.#peers.call(process, describe, null)).map);
-      this.#asked.set(machine, true);
+      this.#answered.add(machine);
     } catch {
-      this.#asked.delete(machine);
+      this.#dueMs.set(machine, this.#clock.now() + retryMs);
     }
   }
 }

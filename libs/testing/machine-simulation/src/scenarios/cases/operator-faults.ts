@@ -104,8 +104,9 @@ export const oldCopyMakesRoom: Scenario = {
     const until = (event: string) => eventually(stage, () => (seen.has(event) ? null : event));
     const write = async () => {
       await client.demand(['SET', keyOf(0), 'x'.repeat(50_000)]);
-      for (const process of cluster.processes) await checkpoint(process);
+      // A follower that trails would miss the value, and need more space than the old copy frees.
       await scheduler.sleep(500);
+      for (const process of cluster.processes) await checkpoint(process);
     };
     await write();
     const rollBack = machine.disk.snapshot();

@@ -34,21 +34,19 @@ async function withJobs(node: KiwiProcess, action: (moreJobs: () => Promise<unkn
   }
 }
 
-/** Writes until the node dies. Returns the attempted writes, and those that WAIT has confirmed. */
-async function writeUntilLost(node: KiwiProcess, confirmed: string[][]): Promise<string[][]> {
-  const all: string[][] = [];
+/** Writes until its connection fails. Notes all attempts, and those that WAIT has confirmed. */
+async function writeUntilLost(node: KiwiProcess, all: string[][], confirmed: string[][]) {
   await withClient(node, async (client) => {
     for (;;) {
       const write = ['ONCE', `token-${all.length}`, 'INCR', `counter-${all.length}`];
       all.push(write);
       const [, waited] = await Promise.all([
         client.command(...write),
-        client.command('WAIT', '3', '1000'),
+        client.command('WAIT', '3', '0'),
       ]);
       if (Number(plainReply(waited)) >= 3) confirmed.push(write);
     }
-  }).catch(() => undefined);
-  return all;
+  });
 }
 
 it.each([1, 2])(
@@ -72,11 +70,16 @@ it.each([1, 2])(
     await ask(first, 'SET', 'greeting', 'hello');
     expect(await ask(standby, 'GET', 'greeting')).toBe('hello');
 
+    const all: string[][] = [];
     const confirmed: string[][] = [];
-    const writing = writeUntilLost(first, confirmed);
-    await waitUntil('confirmed writes', () => confirmed.length >= 20);
+    let writer = 'still writes';
+    const writing = writeUntilLost(first, all, confirmed).catch((error) => (writer = `${error}`));
+    await waitUntil(
+      () => `20 confirmed writes; ${confirmed.length} of ${all.length} are (${writer})`,
+      () => confirmed.length >= 20,
+    );
     await sites.loseMainSite();
-    const all = await writing;
+    await writing;
     const successor = await sites.failOver();
     for (const write of confirmed) expect(await ask(successor, 'GET', `${write[3]}`)).toBe('1');
     for (const write of all) {

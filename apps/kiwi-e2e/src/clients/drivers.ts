@@ -93,10 +93,11 @@ function ioredisClusterDriver(protocol: 2 | 3): Driver {
     async connect(ports) {
       const client = new Cluster(
         ports.map((port) => ({ host, port })),
-        { redisOptions: { protocol }, lazyConnect: true },
+        { redisOptions: { protocol } },
       );
       const connection = new IoredisConnection(client);
-      await client.connect();
+      // It gives its first question one second, and then tries again. `connect` would reject.
+      await new Promise((resolve) => client.once('ready', resolve));
       return connection;
     },
   };

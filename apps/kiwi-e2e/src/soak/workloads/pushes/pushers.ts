@@ -61,9 +61,9 @@ const ioredis: Pusher = {
   retries: true,
   async start(pushing) {
     const nodes = pushing.cluster.nodes.map(({ port }) => ({ host: '127.0.0.1', port }));
-    const client = new Cluster(nodes, { lazyConnect: true }).on('error', () => undefined);
+    const client = new Cluster(nodes).on('error', () => undefined);
     pushing.signal.addEventListener('abort', () => client.disconnect());
-    await client.connect();
+    await new Promise((resolve) => client.once('ready', resolve));
     void loop(pushing, async (list, number) => {
       await client.rpush(list, number);
       return { outcome: 'acknowledged', error: null };
